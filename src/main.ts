@@ -53,7 +53,10 @@ process.stderr.on("error", () => {});
 const colours = process.stdout.isTTY === true ? "on" : "off";
 const stdout = (text: string) => void process.stdout.write(visibleLines(text, colours));
 const stderr = (text: string) => void process.stderr.write(visibleLines(text, "off"));
-/** Adapts the commands that messages suggest to the way in which this program was started. */
+/**
+ * `hints.local(text)` rewrites the commands that a message suggests, such as "watercooler rooms",
+ * to match the way in which this program was started.
+ */
 const hints = hintsFor({ argv: process.argv, cwd: process.cwd(), env: process.env });
 
 /** Runs the command in `process.argv`, and exits the process. The launcher in `bin` calls this. */
@@ -110,6 +113,7 @@ async function runNode(config: Config, run: NodeRunOptions): Promise<number> {
   const { runService } = await import("#daemon/service/run-service");
 
   const hardware = await openEmulatedBoard(config);
+  // The channel to a parent process only exists if the demo started this node as one of its Pis.
   const channel = DemoChannel.open();
   const demo =
     channel &&
@@ -180,6 +184,7 @@ function createLog(minLevel: LogLevel, format: "text" | "json"): Log {
     stderr(`${prefix}${hints.local(oneLine(message))}${details.join("")}\n`);
   };
 
+  // `LimitedLog` throttles messages that keep repeating.
   const limited = new LimitedLog({ write }, systemTimers);
   return {
     write: (level, message, fields) => {

@@ -34,6 +34,8 @@ import {
 export const PLATFORMS = { ...SENSOR_PLATFORMS, ...ACTUATOR_PLATFORMS };
 type PlatformName = keyof typeof PLATFORMS;
 
+// Each `*_ALLOWED` constant completes the error message "it must be …". `typed` and `suchAs` also
+// attach the type of the mistake to that text.
 const NAME_ALLOWED = typed(
   "text-length",
   `a name of at most ${DEVICE_NAME_LENGTH_MAX} characters that includes a letter or digit`,
@@ -106,7 +108,8 @@ type Checked<All, Common> = {
     : never;
 }[keyof All];
 
-// `T extends unknown` applies the type to each member of a union separately.
+// `Completed` turns validated settings into a driver's config. `T extends unknown` applies it to
+// each member of a union separately.
 type CompletedSensors<T> = T extends unknown ? Completed<T> : never;
 type CompletedActuators<T> = T extends unknown ? CompletedActuator<T> : never;
 
@@ -185,6 +188,8 @@ export function parseDevice(id: string, settings: unknown): Result<DeviceConfig,
   if (!parsed.success) {
     const [issue] = parsed.issues;
     const mistake = mistakeOf(issue);
+    // The message for an unknown or missing key is already complete. The others only say what is
+    // allowed.
     if (issue.type === "strict_object") return err(mistake);
     const allowed = issue.message;
     return err({ ...mistake, detail: `it must be ${allowed}`, ...reasonOfIssue(issue, allowed) });
@@ -192,7 +197,8 @@ export function parseDevice(id: string, settings: unknown): Result<DeviceConfig,
 
   const { name, node: pi, room, offsets, counts_for_room, ...platformSettings } = parsed.output;
 
-  // The schema skips keys such as `__proto__`, but the settings are stored as they were written.
+  // Valibot silently drops keys such as `__proto__` from its output. We store the settings as they
+  // were written, so refuse any key that it has dropped.
   for (const [field, valid] of Object.entries({ offsets, counts_for_room })) {
     const written = Object.keys(Object(settings)[field] ?? {});
     const skipped = written.find((key) => !Object.hasOwn(Object(valid), key));

@@ -45,8 +45,11 @@ export async function callOperation(
   const call = { params, query, body, headers, caller, context };
   const run = async () => {
     const result = await operation.run(call, feature);
+    // An `Encoded` result is a finished response, such as an image, so it can't be redacted.
     return result instanceof Encoded ? result : redactFor(audienceOf(caller), result, context);
   };
+  // `versionOf` returns the resource's stored state for its ETag, and `location` returns its path.
+  // Without either, the response needs no extra headers.
   if (operation.versionOf === undefined && operation.location === undefined) {
     return run();
   }

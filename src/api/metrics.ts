@@ -38,6 +38,7 @@ export async function metricsText(metrics: readonly Metric[]): Promise<string> {
     }
   }
 
-  // A label must not send control characters to the terminal of somebody who uses curl.
+  // Replace control characters, so that a label can't send them to the terminal of somebody who
+  // uses curl. With "off", colour codes are replaced too.
   return visibleLines(await Registry.merge([registry, processRegistry]).metrics(), "off");
 }

@@ -125,7 +125,11 @@ function namedSchemas(module: object): Schemas {
   return Object.fromEntries(named);
 }
 
-/** Returns the schemas of the live socket's messages. */
+/**
+ * Returns the schemas of the live socket's messages, which have a field for each list. The server
+ * sends a "snapshot", and then each "change", in which `gone` has the keys of removed items. With
+ * "show", a client says which items are on its screen.
+ */
 function liveSchemas(lists: readonly LiveList[]): Schemas {
   const snapshot: Schemas = {};
   const change: Schemas = {};
@@ -133,6 +137,8 @@ function liveSchemas(lists: readonly LiveList[]): Schemas {
   const show: Schemas = {};
 
   for (const { name, schema, keyOf, canWait, isOptional } of lists) {
+    // A list without `keyOf` is a single document. One with `canWait` can delay changes to items
+    // that aren't shown.
     const fieldSchema = keyOf === undefined ? schema : v.array(schema);
     snapshot[name] = isOptional ? v.exactOptional(fieldSchema) : fieldSchema;
     change[name] = v.exactOptional(fieldSchema);

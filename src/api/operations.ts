@@ -1,5 +1,7 @@
 // The operations that belong to the API itself rather than to a feature: the live socket, the MCP
 // endpoint, Prometheus metrics and the OpenAPI description.
+//
+// `isCostly` marks requests that can need a lot of memory, of which only a few run at a time.
 
 import { readFile } from "node:fs/promises";
 import * as v from "valibot";
@@ -38,6 +40,7 @@ export const apiOperations: readonly Operation<RunningApi>[] = [
       426: "The request isn't a WebSocket handshake.",
       503: "Too many WebSocket connections are open.",
     },
+    // WebSocket handshakes are handled elsewhere, so only plain HTTP requests get here.
     run: () => {
       throw new Refused(
         426,

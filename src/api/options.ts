@@ -24,6 +24,7 @@ export interface ApiOptions {
   readonly dataDir?: string | undefined;
   /** The node with its features, whose operations and live lists the API serves. */
   readonly context: FeatureContext;
+  /** Tells the API who a request comes from, and what they may do. */
   readonly facts: AccessFacts;
   /** Holds requests back until the features run. Without it, requests are served at once. */
   readonly gate?: RequestGate | undefined;

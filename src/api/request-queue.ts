@@ -28,15 +28,15 @@ export type Lane = keyof typeof LANES;
 export const WAITING_MAX = 256;
 
 /**
- * After each request, the queue rests for this share of the time that the request took. Switching a
- * lamp takes several iterations of the event loop, and so does accepting a backlog of connections.
- * Neither should meet a slow request in each iteration.
+ * After each request, the queue rests for this share of the time that the request blocked the event
+ * loop. Other work, such as switching a lamp, needs several iterations of the loop. Without the
+ * rest, it would wait behind another slow request in every one of them.
  */
 const REST_SHARE = 0.25;
 const REST_MS_MAX = 100;
 
 export interface QueuedRequest {
-  /** See `Client.key`. */
+  /** Identifies the client. Requests with the same key share their limits. */
   readonly clientKey: string;
   readonly lane: Lane;
   /** Aborts when the client has gone. A request that is still waiting is then dropped. */

@@ -44,10 +44,14 @@ const TOO_MANY_CONNECTIONS =
 
 /** Serves the HTTP API, the live socket and the dashboard. */
 export class ApiServer implements Service {
+  /** Caches this machine's host names and IP addresses. */
   private readonly ownNames: OwnNamesReader;
   private readonly limits: ClientLimits;
   private readonly sockets = new Set<Socket>();
   private readonly servers: Server[] = [];
+  /**
+   * The WebSocket service that sends live updates. It is undefined unless the server is running.
+   */
   private live: Live | undefined;
   private httpAddress: Address | undefined;
   private httpsAddress: Address | undefined;
@@ -85,6 +89,7 @@ export class ApiServer implements Service {
   async start(): Promise<void> {
     const { options, ownNames, limits, sockets } = this;
     const { listen, secure } = options;
+    // An empty `listen` address turns HTTP off, and `secure` holds the settings for HTTPS.
     if (listen === "" && secure === undefined) return;
 
     const app = new ApiApp(options, ownNames, limits);
@@ -197,6 +202,7 @@ export class ApiServer implements Service {
     return bound;
   }
 
+  /** Converts a listening address, such as 0.0.0.0:8080, into those that clients can connect to. */
   private reachable(bound: Address | undefined): readonly Address[] {
     if (bound === undefined) return [];
     const external = reachableAt(bound, this.ownNames.current().addresses);
@@ -250,6 +256,7 @@ function createHttpsServer(
 ): Server {
   const handshakeTimeout = HEADERS_MS_MAX;
   const server = createSecureServer({ ...SERVER_OPTIONS, ...secure.credentials, handshakeTimeout });
+  // Look at the first bytes before starting TLS, so that a plain HTTP client gets a helpful error.
   gateConnections(server, (socket, startTls) =>
     detectProtocol(socket, HEADERS_MS_MAX, (protocol) => {
       if (protocol === "tls") startTls();
@@ -314,6 +321,7 @@ function attach(server: Server, { fastify }: ApiApp): void {
     response.on("timeout", () => {
       if (response.headersSent || !request.complete) request.socket.destroy();
     });
+    // If a client pipelines several requests on one connection, handle them one at a time.
     handleInTurn(request, response, () => fastify.routing(request, response));
   });
   server.on("upgrade", (request, socket, head) => {

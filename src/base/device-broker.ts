@@ -27,7 +27,10 @@ export interface Subscription {
    * the topic prefix for Home Assistant's discovery.
    */
   topics(url: string, discoveryPrefix: string): ReadonlySet<string>;
-  /** Receives the messages for all handles, and undefined when the connection is lost. */
+  /**
+   * Receives every message on the shared connection, including those on other drivers' topics. It
+   * is called with undefined when the connection is lost.
+   */
   hear(message: BrokerText | undefined): void;
 }
 

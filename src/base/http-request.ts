@@ -100,7 +100,8 @@ export async function request(options: HttpRequest): Promise<HttpReply> {
     const headers = { "User-Agent": "watercooler", ...loginHeader(url), ...options.headers };
     const reply = await send(url, { ...options, headers, signal: timeout.signal });
 
-    // A body without a length seems complete when the time limit closes its connection.
+    // A body without a `Content-Length` ends when its connection closes. If our timeout closed it,
+    // the truncated reply would look complete, so check for that.
     timeout.signal.throwIfAborted();
     return reply;
   } catch (error) {

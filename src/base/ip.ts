@@ -11,6 +11,7 @@ import ipaddr from "ipaddr.js";
 export function canonicalAddress(address: string): string {
   const [bare = ""] = address.toLowerCase().split("%");
   const url = `http://[${bare}]/`;
+  // Anything that isn't a valid IPv6 address needs no further rewriting.
   if (!/^[0-9a-f]*:[0-9a-f:.]*$/.test(bare) || !URL.canParse(url)) return bare;
 
   // Let `URL` rewrite the address in hexadecimal groups first. Otherwise, the library would mistake
@@ -51,6 +52,7 @@ export function isInSubnet(ip: string, subnet: string): boolean {
  */
 export function firstAddress(ip: string, prefix: number): string | undefined {
   const address = parseIp(ip);
+  // The negated comparison also rejects a prefix of NaN.
   if (address === undefined || !(prefix <= bitsOf(ip))) return undefined;
 
   const family = isIpv4(ip) ? ipaddr.IPv4 : ipaddr.IPv6;
@@ -70,6 +72,7 @@ function parseIp(ip: string): ipaddr.IPv4 | ipaddr.IPv6 | undefined {
 
   // The library refuses zones such as `br-lan`.
   const [bare = ""] = ip.split("%");
+  // Reject any dot, and a single colon at the end.
   const isUsual = !/\.|[^:]:$/.test(bare) && ipaddr.IPv6.isValid(bare);
   return isUsual ? ipaddr.IPv6.parse(bare) : undefined;
 }

@@ -21,6 +21,7 @@ interface Repetition {
  */
 export class LimitedLog implements Log {
   private repetitions = new Map<string, Repetition>();
+  /** "waiting" means that the timer for `endHour` is running. */
   private state: "idle" | "waiting" = "idle";
 
   constructor(
@@ -39,8 +40,9 @@ export class LimitedLog implements Log {
     }
 
     const subject = `${message} ${fields.sensor ?? fields.peer ?? fields.node ?? ""}`;
-    const isCounted = this.repetitions.has(subject) || this.repetitions.size < MESSAGES_COUNT_MAX;
-    const key = isCounted ? subject : "";
+    const hasOwnLimit = this.repetitions.has(subject) || this.repetitions.size < MESSAGES_COUNT_MAX;
+    // Once the map is full, all new messages share the key "".
+    const key = hasOwnLimit ? subject : "";
     const repetition = this.repetitions.get(key) ?? { written: 0, held: undefined };
 
     // Move the message to the end of the map, so that held lines are written in the order in which

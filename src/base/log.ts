@@ -2,7 +2,10 @@
 
 export type LogLevel = "debug" | "info" | "warn" | "error";
 
-/** The message of the lines that repeat the audit log. Those lines are never held back. */
+/**
+ * Audit events are also written to the system log, with this message. The log's rate limit
+ * (`limited-log.ts`) never drops them.
+ */
 export const AUDIT_MESSAGE = "audit event";
 
 /** Fields never contain the names or full MAC addresses of registered people, or any secrets. */

@@ -34,6 +34,7 @@ export class SeededRandom implements Random {
 
   /** Creates a separate generator, so that two consumers don't affect each other's numbers. */
   fork(): SeededRandom {
+    // Two draws make a seed of about 52 bits, because one draw only has 32.
     return new SeededRandom(Math.floor(this.next() * 2 ** 32) + this.next() * 2 ** 32 * 2 ** 20);
   }
 }

@@ -19,7 +19,7 @@ const GAP = "·";
  */
 export function drawBars(series: TerminalSeries, rows: number): string[] {
   const { min, max } = boundsOf(series);
-  const full = EIGHTHS.length - 1;
+  const levelsPerCell = EIGHTHS.length - 1;
   const height = (value: number) =>
     max === min
       ? rows / 2
@@ -31,7 +31,7 @@ export function drawBars(series: TerminalSeries, rows: number): string[] {
       if (value === undefined) return row > 0 ? " " : GAP;
       const filled = Math.min(1, Math.max(0, height(value) - row));
       // A cell that is not empty shows at least the lowest level.
-      return EIGHTHS[filled === 0 ? 0 : Math.max(1, Math.round(filled * full))] ?? " ";
+      return EIGHTHS[filled === 0 ? 0 : Math.max(1, Math.round(filled * levelsPerCell))] ?? " ";
     });
     lines.push(cells.join("").trimEnd());
   }
@@ -83,7 +83,7 @@ export function labelledChart(
   const margin = Math.max(top.length, bottom.length, LABEL_COLUMNS_MIN) + 1;
   const shown = downsample(series, chartWidth(cli) - margin);
 
-  // A flat line is drawn at half height.
+  // The labels, by row. A flat line is drawn at half height, and gets a single label there.
   const labels = min === max ? { [Math.floor(rows / 2)]: top } : { 0: top, [rows - 1]: bottom };
   const lines = drawBars(shown, rows).map((line, row) =>
     `${(labels[row] ?? "").padStart(margin - 1)} ${line}`.trimEnd(),

@@ -14,7 +14,10 @@ export interface Cli extends CliDeps {
   readonly json: boolean;
   /** The client for the Pi's API. Reading this throws an `ExitError` if the address is invalid. */
   readonly api: NodeClient;
-  /** Prints data such as CSV or YAML unchanged, whereas `stdout` adapts any suggested commands. */
+  /**
+   * Prints data such as CSV or YAML unchanged. In contrast, `stdout` rewrites any `watercooler`
+   * commands that a text suggests, so that they work as shown on this computer.
+   */
   printData(text: string): void;
   printJson(document: unknown): void;
   /** Prints the document if `--json` was given, and otherwise the text. */

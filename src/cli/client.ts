@@ -89,6 +89,7 @@ export class NodeClient {
     readonly base: string,
     private readonly signal: AbortSignal,
     private readonly options: ClientOptions = {},
+    /** Sticks to the first IP address that answers, so that all requests reach the same Pi. */
     readonly address = new PinnedAddress(),
   ) {}
 
@@ -117,7 +118,8 @@ export class NodeClient {
 
   private async findToken(): Promise<string | undefined> {
     const { token, login } = this.options;
-    // Root needs no token on the socket file, and sending an expired one would fail the request.
+    // The saved login is only used if no token was given and the socket file is unavailable. Root
+    // needs no token on the socket file, and sending an expired one would fail the request.
     if (token !== undefined || login === undefined || (await this.rootSocket())) return token;
 
     // On another network, the same address can belong to another office.

@@ -49,6 +49,7 @@ export function apiClient(deps: CliDeps, { node, token, data }: NodeApiOptions):
 
   const port = Number(new URL(base).port);
   const folders = foldersToSearch(deps, base, data);
+  // A running node has a Unix socket in its data folder. A user who can open it needs no token.
   const dataDir = folders.find((folder) => modifiedMs(rootSocket(folder, port)) > 0);
 
   const given = token ?? (env.WATERCOOLER_TOKEN || undefined);
@@ -56,6 +57,7 @@ export function apiClient(deps: CliDeps, { node, token, data }: NodeApiOptions):
     token: given === undefined ? undefined : parseToken(given),
     login: saved?.node === base ? saved : undefined,
     socket: dataDir === undefined ? undefined : rootSocket(dataDir, port),
+    // If this Pi is still waiting to join an office, this returns its status.
     waitsFor: () => folders.map(waitingLine).find((line) => line !== undefined),
   });
 }
@@ -108,6 +110,7 @@ function adHocUrl(deps: CliDeps): string | undefined {
 
 /** Returns the URL of the node that last used a data folder, from the name of its socket file. */
 function findUrlForDataFolder(folder: string): string | undefined {
+  // Give up if the folder is missing, or if this user can't enter it.
   if (modifiedMs(`${folder}/.`) === 0) return undefined;
 
   const ports = readdirSync(folder).flatMap((name) => /^api-(\d+)\.sock$/.exec(name)?.[1] ?? []);

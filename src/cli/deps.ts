@@ -33,11 +33,12 @@ export interface CliDeps {
   runDemo(options: DemoOptions): Promise<number>;
   joinOffice(config: Config, options: JoinOptions): Promise<Joined>;
   backup(loaded: Loaded, options: BackupRequest): Promise<BackupDocument>;
-  restore(path: string, dataDir: string, over: RestoreOver): Promise<RestoreDocument>;
+  restore(path: string, dataDir: string, ifDataExists: RestoreOver): Promise<RestoreDocument>;
 }
 
 /**
- * Adapts the commands that a message suggests to the way this program was started. Never use it on
+ * Adapts the commands that a message suggests to the way this program was started. Messages say
+ * `watercooler …`, but that command only exists if the package is installed. Never use this on
  * data, such as JSON or CSV.
  */
 export interface CommandHints {

@@ -95,7 +95,10 @@ export function usesApiFormats(degrees: Degrees): boolean {
   return degrees === "C" && locale === undefined;
 }
 
-/** Explains why an actuator is on or off, with any temperatures in the office's unit. */
+/**
+ * Explains why an actuator is on or off, with any temperatures in the office's unit. The API sends
+ * the explanation twice: as data in `reason`, and as an English sentence with °C in `because`.
+ */
 export function whyText(
   { reason, because }: { readonly reason?: Reason; readonly because: string },
   state: Switched,

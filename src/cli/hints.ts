@@ -39,8 +39,11 @@ interface Invocation {
 }
 
 /**
- * Returns the functions that rewrite hints to match how the program was started. Tests can set
- * `WATERCOOLER_HINTS=package` to get the messages of an installed Pi.
+ * Returns the functions that rewrite hints to match how the program was started. `local` is for
+ * messages about this machine, and also drops "sudo". `office` is for messages about any Pi, and
+ * leaves commands with "sudo" unchanged, because they are meant for an installed Pi.
+ *
+ * Tests can set `WATERCOOLER_HINTS=package` to get the messages of an installed Pi.
  */
 export function hintsFor({ argv: [, path = "", ...args], cwd, env }: Invocation): CommandHints {
   if (path.startsWith(PACKAGE_FOLDER) || env.WATERCOOLER_HINTS === "package") return AS_WRITTEN;

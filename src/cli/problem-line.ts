@@ -12,8 +12,11 @@ import type { Cell } from "./table.ts";
 const PROBLEMS_MAX = 20;
 
 /**
- * Returns a line for each problem, in red unless its severity is "info". `local` is the user's own
- * node. In the lines about that node, suggested commands are adapted as `hints.ts` describes.
+ * Returns a line for each problem, in red unless its severity is "info".
+ *
+ * `local` is the user's own node. In the lines about that node, `respell` adapts suggested commands
+ * to how the user runs Watercooler. For example, "sudo watercooler" can become "node
+ * bin/watercooler.js".
  */
 export function problemList(
   problems: readonly Problem[],

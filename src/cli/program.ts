@@ -43,6 +43,7 @@ export async function runCli(argv: readonly string[], deps: CliDeps): Promise<nu
  */
 function unwrapUnknownHelp(program: Command, argv: readonly string[]): readonly string[] {
   const [first, name = ""] = argv;
+  // Also leave "help --option", "help help" and a plain "help" to Commander.
   const isKnown =
     /^(?:-.*|help|)$/.test(name) || program.commands.some((command) => command.name() === name);
   return first === "help" && !isKnown ? [name] : argv;
@@ -58,6 +59,7 @@ export async function createProgram(
   setExitCode: (code: number) => void,
   argv?: readonly string[],
 ): Promise<Command> {
+  // `hints.local` adapts the example commands to the way this program was started.
   const printHelp = (text: string) => deps.stdout(deps.hints.local(text));
   const program = new Command("watercooler")
     .description(
@@ -73,6 +75,8 @@ export async function createProgram(
     // Suppress Commander's multi-line errors, because `runCli` prints a single line.
     .configureOutput({ writeOut: printHelp, writeErr: printHelp, outputError: () => {} });
 
+  // Commands wrap their function in `run` to get a Commander action. The action passes them a `Cli`
+  // object, with the API client and output helpers, and records the exit code that they return.
   const run: RunWork = (work) =>
     async function (...args) {
       const { cliOf } = await import("./cli.ts");

@@ -25,6 +25,8 @@ export async function roomNames(cli: Pick<Cli, "api">): Promise<(key: string) =>
  */
 export async function resolveTypedRoom(cli: Pick<Cli, "api">, text: string): Promise<string> {
   const roomWithKey = isName(text) ? await visibleRoom(cli, text) : undefined;
+  // The text needs no translation if it isn't a room's key, or if that room's name still matches
+  // its key.
   if (roomWithKey?.room !== text || roomKey(roomWithKey.name) === text) return text;
 
   const rooms = await cli.api.get("/v1/rooms", v.array(roomSchema));

@@ -147,6 +147,8 @@ function describeIssue(issue: v.BaseIssue<unknown>): ConfigMistake {
   }
   if (isUnknownKey(issue)) return { keys, message: issue.message, isUnknownKey: true };
 
+  // `reason` holds the type and details of the mistake, with which the dashboard translates the
+  // message.
   const reason = reasonOfIssue(issue);
   if (issue.type === "strict_object" || isMultiKeyCheck(issue))
     return { keys, message: issue.message, ...reason };

@@ -18,7 +18,10 @@ const DESCRIPTIONS: Readonly<Record<ComfortField, string>> = {
   co2_high: "A room is stuffy above this CO₂ level, in ppm.",
 };
 
-/** A limit can be any value that a sensor can report, so that it also fits a cold store. */
+/**
+ * The schema of each of the five limits. It accepts any value that a sensor can report, so that the
+ * range can also suit an unusual room, such as a cold store.
+ */
 const LIMITS = mapComfortFields((field) => {
   const { min, max, unit } = KINDS[COMFORT_KINDS[field]];
   return between(min, max, `a number from ${min} to ${max} ${UNITS[unit].symbol}`);

@@ -42,6 +42,7 @@ export interface Config extends Omit<Settings, "node" | "data" | "log" | "accept
   readonly wantsQuickScan?: true;
   /** True if the node is not installed and has no configuration file. It then chooses its ports. */
   readonly isAdHoc: boolean;
+  /** The public subnets that may connect to this Pi. */
   readonly acceptFrom: readonly string[];
   /** The content of the files of `api.https`, once `withCertificate` has read them. */
   readonly certificate?: HttpsCertificate;
@@ -79,6 +80,7 @@ export function completeConfig(
     dataDir: dataDir ?? data ?? defaultDataDir(surroundings),
     updateDir: surroundings.env.WATERCOOLER_UPDATE_DATA || "/var/lib/watercooler-update",
     isInstalled: surroundings.env.WATERCOOLER_INSTALLED === "yes",
+    // `load.ts` overrides this for a node that is neither installed nor configured by a file.
     isAdHoc: false,
     logLevel: log.level,
     logFormat: log.format,

@@ -212,6 +212,7 @@ const updates = mapping({
 const officeNetwork = v.pipe(
   subnet,
   v.check(
+    // `subnet` already reports text that isn't a subnet, so this check lets it pass.
     (network) => !isSubnet(network) || canBeOfficeNetwork(network),
     typed(
       "office-network",
@@ -441,6 +442,9 @@ const history = v.pipe(
   rename({ raw: "rawMs", minutes: "minutesMs", hours: "hoursMs" }),
 );
 
+/**
+ * These settings are named after the kernel's neighbour table, which lists the hosts on a network.
+ */
 const neighbours = v.pipe(
   mapping({
     record: withDefault(
@@ -457,6 +461,7 @@ const neighbours = v.pipe(
         "it returns.",
     ),
     allow_scans: withDefault(
+      // `flagAs` accepts true or false, and converts them to these two words.
       flagAs("on", "off"),
       true,
       "Whether the Pis are allowed to scan the network. Without scans, they only see " +

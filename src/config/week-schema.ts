@@ -5,6 +5,7 @@ import { suchAs, typed } from "#base/settings/mistake";
 import { list, mapping, withDefault } from "#base/settings/schema-values";
 import { dayPartOf, isZone, WEEKDAYS, type Weekday } from "#base/time/week";
 
+// Each `*_ALLOWED` constant describes the valid values, for the error message "it must be …".
 const ZONE_ALLOWED = suchAs("a valid time zone,", '"Europe/Lisbon"', ' or "UTC"');
 export const timeZone = v.pipe(
   v.string(ZONE_ALLOWED),

@@ -30,7 +30,8 @@ export function findTraps(document: Document): readonly Trap[] {
     Pair: (_, { key, value }) => {
       if (!isScalar(key)) return;
 
-      // In { }, a comma ends a value. The rest becomes a key without a colon.
+      // In { }, a comma ends a value. YAML reads `{ offset: 1,5 }` as `offset: 1`, followed by the
+      // key `5` with no colon and no value.
       if (value === null) {
         add(
           "error",

@@ -15,9 +15,11 @@ export function accessFacts({ use }: FeatureContext): AccessFacts {
   const access = () => use(settingsFeature).now.access;
   return {
     callerOf: (sender) => use(accessFeature).callerOf(sender),
+    // An address is near if it is on one of this Pi's networks, and not behind a router.
     isNear: (ip) => use(networkFeature).isNear(ip),
-    // Exclude this Pi's own LAN. A large listed network can include the router's address, and the
-    // router forwards requests from guests and from the Internet.
+    // A further network is behind a router, and is listed in `access.networks`. A large one, such
+    // as 10.0.0.0/8, can also cover our own LAN. Exclude that part, because requests from guests
+    // and from the Internet can arrive with our router's address.
     isInFurtherNetwork: (ip) => use(networkFeature).office.isListed(ip) && !isOnOwnLan(ip),
     isTrustedProxy: (ip) => access().trusted_proxies.map(canonicalAddress).includes(ip),
     findMac: async (ip) =>

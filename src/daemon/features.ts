@@ -70,5 +70,8 @@ export const FEATURES: readonly Feature<unknown, BackupContext>[] = [
 /** All kinds of replicated data. */
 export const tables = new TableSet(FEATURES.flatMap(({ tables = [] }) => tables));
 
-/** The rules for Watercooler's replicated keys, shared by the daemon and the simulator. */
+/**
+ * Everything that the replication layer needs to know about the features: their tables, and how to
+ * find the Pis that have been offline for a while, so that it can try to reconnect to them.
+ */
 export const keyRules: KeyRules = { tables, silentNodes };

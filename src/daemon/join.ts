@@ -59,10 +59,12 @@ async function changeOffice(
   const intent = code === undefined ? ok(undefined) : readJoinIntent(code, address);
   if (!intent.ok) return intent;
 
+  // If restoring a backup was interrupted, finish that first, because it can change the membership.
   const restored = finishRestore(dataDir);
   const membership = restored.ok ? readMembership(dataDir) : restored;
   if (!membership.ok) return membership;
 
+  // The ID of the mesh is also the ID of the office.
   const office = membership.value?.mesh;
   const isSameOffice =
     office !== undefined && intent.value !== undefined && isCodeOf(office, intent.value.code);
@@ -101,6 +103,7 @@ async function enter(
   const admission = intent && (await askToJoin(entering, intent, ports));
   if (admission?.ok === false) return admission;
 
+  // Another process may have saved a membership while we were waiting.
   if (existsSync(membershipPath(config.dataDir))) {
     return err("This Pi has joined an office in the meantime. To leave that office, add --leave.");
   }

@@ -36,7 +36,8 @@ export class NodeLifecycle implements Service {
     }
 
     this.stopIfRemoved();
-    // A Pi can remove itself in the middle of a write, which has to finish first.
+    // `onOverlay` reports changes in the mesh, including removals. Defer the check, because a Pi
+    // can remove itself in the middle of a write, which has to finish first.
     mesh.onOverlay(() => queueMicrotask(() => this.stopIfRemoved()));
   }
 

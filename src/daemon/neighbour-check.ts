@@ -105,6 +105,7 @@ export class NeighbourCheck implements Service {
     const mac = await this.context.use(networkFeature).scan.macAt(ip);
     if (mac === undefined || mac.startsWith(DOCKER_MAC_PREFIX)) return false;
 
+    // Each Pi publishes its own MAC addresses in this table.
     const subnets = subnetTable.rows(this.context.replica);
     return subnets.some(({ origin, value }) => origin === id && value.macs.includes(mac));
   }

@@ -23,7 +23,10 @@ const CHECK_MS = 5 * SECOND_MS;
 /** Matches the listening addresses that only this machine can reach. */
 const LOOPBACK = /^(?:127\.|::1$|localhost$)/;
 
-/** The earliest time at which a Pi knows that the office existed, in Unix seconds. */
+/**
+ * The earliest time at which a Pi knows that the office existed, in Unix seconds. Each Pi writes
+ * one row, whose key is `ONLY`.
+ */
 const sinceTable = singleWriterTable({
   name: "since",
   key: singleKey,
@@ -35,12 +38,14 @@ export const addressFeature: Feature<OfficeAddress> = {
   create: (context) => context.run(new OfficeAddress(context)),
 };
 
+/** Tells mDNS discovery, through `OfficeHost`, what it needs in order to answer to the name. */
 export class OfficeAddress implements OfficeHost, Service {
+  /** The name before ".local". It is empty if the shared address is turned off. */
   readonly name: string;
   /** The host part of the address on which the dashboard listens. */
   readonly listen: string;
   private readonly startedS: number;
-  private loggedConflict: unknown;
+  private loggedConflictAddress: unknown;
 
   constructor(private readonly context: FeatureContext) {
     const { api } = context.config;
@@ -51,6 +56,7 @@ export class OfficeAddress implements OfficeHost, Service {
     // A clock that was never set must not make the office the oldest.
     this.startedS = nowS < CLOCK_SET_S ? Number.MAX_SAFE_INTEGER : nowS;
 
+    // Answer mDNS queries for the name, unless other machines can't reach this dashboard anyway.
     if (this.name !== "" && !LOOPBACK.test(this.listen)) context.discovery.answerFor(this);
   }
 
@@ -66,14 +72,15 @@ export class OfficeAddress implements OfficeHost, Service {
       // Log a conflict once, and not at every check.
       const [nameFault] = this.faults();
       const conflictingAddress = nameFault?.figures.address;
-      if (nameFault && conflictingAddress !== this.loggedConflict)
+      if (nameFault && conflictingAddress !== this.loggedConflictAddress)
         context.log.write("warn", problemSentence(nameFault, "en"));
-      this.loggedConflict = conflictingAddress;
+      this.loggedConflictAddress = conflictingAddress;
     });
   }
 
   /** Returns the URL to give to people, or undefined if the office has no name on this network. */
   url(): string | undefined {
+    // These are the office's host names that no other machine has taken, the short one first.
     const [host] = this.context.discovery.officeHosts();
     // Take the scheme and the port from this Pi's own URL, such as http://192.168.1.11:8080.
     const [, scheme, port] = /^(https?):.*:(\d+)$/.exec(this.context.urls()[0] ?? "") ?? [];

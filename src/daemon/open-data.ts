@@ -26,6 +26,8 @@ export interface NodeData {
 export async function openData(config: Config, ports: EnterPorts): Promise<Result<NodeData>> {
   const format = checkDataFormat(config.dataDir);
   if (!format.ok) {
+    // The data is from a version that is too old. This callback keeps systemd from restarting the
+    // node.
     ports.refused?.();
     return format;
   }
@@ -37,6 +39,7 @@ export async function openData(config: Config, ports: EnterPorts): Promise<Resul
   const membership = await enterOffice({ config, identity, certificatePem }, ports);
   if (!membership.ok) return membership;
 
+  // On a full or read-only disk, this returns a store that lets the node run from memory.
   const store = openOrUnavailable(join(config.dataDir, STORE_FILE), ports.log);
   if (!store.ok) return store;
   return ok({ identity, certificatePem, membership: membership.value, store: store.value });
@@ -49,6 +52,7 @@ export async function openIdentity(
   const folder = makeFolder(config.dataDir);
   if (!folder.ok) return folder;
 
+  // If the restore of a backup was interrupted, finish it before the key is read.
   const restored = finishRestore(config.dataDir);
   if (!restored.ok) return restored;
 

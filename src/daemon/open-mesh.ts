@@ -39,7 +39,10 @@ export interface MeshPorts {
   readonly parameters?: OverlayParameters;
   /** Simulates a network partition by refusing connections with these peers. */
   readonly isCutOff?: (peer: NodeId) => boolean;
-  /** Only in tests: makes the node speak another version of the protocol. */
+  /**
+   * Only in tests: wraps the hello, the connections and the codecs, so that the node speaks another
+   * version of the protocol.
+   */
   readonly wire?: WireOverrides | undefined;
   /** Replaces this machine's buses and radio. */
   readonly hardware?: Hardware;
@@ -89,7 +92,8 @@ export function openMesh(given: Config, data: NodeData, ports: MeshPorts): Opene
     },
     keyPem: data.identity.privateKeyPem,
     certificatePem: data.certificatePem,
-    // Always listen on IPv6 too, because a VPN can show someone that address to join with.
+    // Always listen on IPv6 too, even if only IPv4 addresses are announced. Someone may join with
+    // an IPv6 address that their VPN shows for this machine.
     listen: withIpv6(config.mesh.listen),
     log,
     // `admissions` is created below, before any node can ask to join.
@@ -113,7 +117,7 @@ export function openMesh(given: Config, data: NodeData, ports: MeshPorts): Opene
     random: random.fork(),
   });
 
-  // Only tests set `wire`, which wraps the codecs to imitate another version of the protocol.
+  // Both codecs share this cache for converting between node IDs and public keys.
   const identities = new IdentityTable();
   const entryCodec = createEntryCodec(identities);
   const frameCodec = createFrameCodec(identities);
@@ -132,6 +136,7 @@ export function openMesh(given: Config, data: NodeData, ports: MeshPorts): Opene
     timers,
     random,
     log,
+    // The membership checks need the replica in order to see which Pis have been removed.
     prepare: (replica) => trust.mesh.follow(replica),
   });
   const { node: mesh, replica, overlay, counters, persistence } = assembled;

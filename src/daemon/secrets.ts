@@ -20,6 +20,8 @@ export const systemSecrets: Secrets = {
   randomBytes: (length) => new Uint8Array(randomBytes(length)),
 
   async isGuessable(password, knownWords) {
+    // zxcvbn runs in a separate process, because its word lists take several megabytes, and a long
+    // password takes seconds on a Pi.
     const rating = promisify(execFile)(process.execPath, [builtFile("rate-password.js")]);
     // Pass the password on standard input, because other users can read a command line.
     const input = JSON.stringify({ password: password.normalize("NFKC"), knownWords });

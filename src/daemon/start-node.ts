@@ -62,11 +62,11 @@ export interface RunningNode {
   stop(): Promise<void>;
 }
 
-/** The dependencies that the caller provides. These ports aren't network ports. */
+/** The dependencies that the caller provides ("ports" as in "ports and adapters"). */
 export interface RunPorts extends EnterPorts, MeshPorts {
   readonly version: string;
   readonly updater?: UpdaterFiles | undefined;
-  /** The default port of `http://` URLs, if this process may try to listen on it. */
+  /** Normally 80, so that the office's URL needs no port. Omit it to prevent listening there. */
   readonly shortPort?: number | undefined;
   readonly simulation?: FeatureContext["simulation"];
   /** Additional features that start after the built-in ones. They can't have tables. */
@@ -82,6 +82,7 @@ export async function startNode(given: Config, ports: RunPorts): Promise<Result<
   const data = await openData(given, ports);
   if (!data.ok) return data;
 
+  // An "ad hoc" node isn't installed and has no configuration file, so it chooses its own ports.
   const config = given.isAdHoc ? await withFreePorts(given, ports.log) : given;
   const opened = openMesh(config, data.value, ports);
   const { mesh, counters, self } = opened.context;
@@ -134,6 +135,7 @@ function watchForRemoval({ dataDir }: Config, data: NodeData, { context }: Opene
     }
   };
 
+  // Check whenever the mesh changes, which includes the removal of a node.
   mesh.onOverlay(recordRemoval);
 }
 
@@ -141,6 +143,7 @@ function watchForRemoval({ dataDir }: Config, data: NodeData, { context }: Opene
 async function createNode(config: Config, ports: RunPorts, data: NodeData, opened: OpenedMesh) {
   const { trust } = opened;
   const { mesh } = opened.context;
+  // This callback and those below use `context` and `api`, which exist by the time they are called.
   const mqtt = (): OfficeSettings["mqtt"] => context.use(settingsFeature).now.mqtt;
   const features: typeof FEATURES = [...FEATURES, ...(ports.moreFeatures ?? [])];
   // `before` and `after` are the features' services that start before and after the mesh.
@@ -164,6 +167,7 @@ async function createNode(config: Config, ports: RunPorts, data: NodeData, opene
     joinedAs: (id: NodeId) => trust.mesh.credentialOf(id),
   });
 
+  // `run` registers a service. This one notices other Pis whose firewall blocks the dashboard.
   context.run(new NeighbourCheck(context));
   context.run({
     start: () => publishZone(context),
@@ -235,5 +239,6 @@ function publishZone(context: FeatureContext): void {
   const isUtc = [0, 6].every((month) => new Date(2026, month).getTimezoneOffset() === 0);
   const zone = isUtc ? undefined : Intl.DateTimeFormat().resolvedOptions().timeZone;
   if (zone === undefined) zoneTable.delete(context, ONLY);
+  // `rank` is this Pi's position in the order in which the Pis joined the office.
   else zoneTable.set(context, ONLY, { zone, rank: context.joinedAs(context.self)?.rank ?? 0 });
 }

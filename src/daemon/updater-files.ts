@@ -7,7 +7,10 @@ import { textOrEmpty } from "#base/optional-file";
 import type { Config } from "#config/config";
 import type { UpdaterFiles } from "#feature/feature";
 
-/** Returns undefined if the node isn't installed as a package, and therefore has no updater. */
+/**
+ * Returns undefined if the node has no updater. It has one if it is installed as a package, or if
+ * `WATERCOOLER_UPDATE_DATA` names an updater's folder.
+ */
 export function updaterFiles(
   { dataDir, updateDir, isInstalled }: Config,
   env: Readonly<Record<string, string | undefined>>,

@@ -77,8 +77,8 @@ export default defineConfig({
       output: {
         codeSplitting: {
           groups: [
-            // This needs its own chunk. In the main file, it would only run after that file's
-            // imports.
+            // The polyfills must run first, so they need their own chunk. In the main file, they
+            // would only run after that file's imports.
             { name: "old-browser", test: /old-browser/ },
             // One request fetches all catalogues of a language. For example,
             // src/locales/pt-PT/common.json goes into the chunk "pt-PT". English and the rule

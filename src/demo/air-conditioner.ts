@@ -16,7 +16,7 @@ import type { PiProcess } from "./pi-process.ts";
 const MAC = "00:00:5e:00:53:fe";
 const NAME = "Air conditioner";
 const ENTITY = "air_conditioner";
-const ANSWER = { msMax: 30 * SECOND_MS, pollMs: 100 };
+const FIRST_RESPONSE_WAIT = { msMax: 30 * SECOND_MS, pollMs: 100 };
 
 /** The numbers of messages and constants in ESPHome's `api.proto`. */
 const REQUEST = { hello: 1, disconnect: 5, ping: 7, info: 9, list: 11, states: 20, climate: 48 };
@@ -73,11 +73,11 @@ export async function addAirConditioner(pi: PiProcess, ended: AbortSignal): Prom
  */
 export async function turnOnCooling(pi: PiProcess, signal: AbortSignal): Promise<void> {
   const { id, room } = AIR_CONDITIONER;
-  const deadlineMs = performance.now() + ANSWER.msMax;
+  const deadlineMs = performance.now() + FIRST_RESPONSE_WAIT.msMax;
   while (!(await pi.get<ActuatorDocument>(`/v1/actuators/${room}/${id}`))?.unit_mode) {
     if (performance.now() > deadlineMs)
       throw new Error("The simulated air conditioner didn't respond. Start the demo again.");
-    await delay(ANSWER.pollMs, undefined, { signal });
+    await delay(FIRST_RESPONSE_WAIT.pollMs, undefined, { signal });
   }
 
   await pi.send("PATCH", `/v1/thermostats/${room}`, { mode: "cool" });
@@ -125,12 +125,12 @@ class SplitUnit {
       case REQUEST.list:
         return [...describeEntity(), ...frame(REPLY.listed)];
       case REQUEST.states:
-        return this.state();
+        return this.regulateAndReport();
       case REQUEST.ping:
-        return [...this.state(), ...frame(REPLY.ping)];
+        return [...this.regulateAndReport(), ...frame(REPLY.ping)];
       case REQUEST.climate:
         this.applyCommand(decodeFields(fields));
-        return this.state();
+        return this.regulateAndReport();
       case REQUEST.disconnect:
         return frame(REPLY.disconnect);
       default:
@@ -144,7 +144,7 @@ class SplitUnit {
       this.setpoint = command.get(COMMAND_FIELD.setpoint) ?? this.setpoint;
   }
 
-  private state(): readonly number[] {
+  private regulateAndReport(): readonly number[] {
     const degC = this.intakeDegC();
     const limit = this.setpoint + (this.isCooling ? -SWING_DEGC : SWING_DEGC);
     this.isCooling = this.mode === MODE.cool && degC > limit;

@@ -10,6 +10,7 @@ import type { DemoDocument } from "./schemas.ts";
 const NEW_MS = 30 * SECOND_MS;
 
 export class ConnectionWatch {
+  /** Maps each Pi's ID to the IDs of the Pis that it says it is connected to. */
   private readonly neighbours = new Map<string, readonly string[]>();
   private beforeChange = new Map(this.neighbours);
   private newUntilMs: Millis = 0;

@@ -11,6 +11,16 @@ import type { DemoDocument, EmergencyChange } from "./schemas.ts";
 /** The environment variable in which the demo gives each node its `NetworkPlan`, as JSON. */
 export const DEMO_VARIABLE = "WATERCOOLER_DEMO_NODE";
 
+/**
+ * A request from a node to the demo:
+ * - "poll" only fetches the demo's state.
+ * - "partition" splits the network into two halves, and "heal" joins them again.
+ * - `EmergencyChange` starts or ends an emergency, such as a leak.
+ * - `isWireConnected` pulls or reconnects a sensor's wire.
+ * - `hasAddedBme280` wires a simulated BME280 sensor to this Pi while a user has added one.
+ * - `half` and `targetC` set a target temperature through a Pi in that half of the network.
+ * - `node` and `isPluggedIn` unplug a Pi or plug it back in.
+ */
 export type DemoRequest =
   | "poll"
   | "partition"

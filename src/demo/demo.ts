@@ -70,6 +70,7 @@ export interface DemoOptions {
   readonly onReady: ((document: object) => void) | undefined;
 }
 
+/** The demo's dependencies. These "ports" have nothing to do with network ports. */
 export interface DemoPorts {
   /** The path of `watercooler`, which also runs the nodes. */
   readonly program: string;
@@ -79,19 +80,20 @@ export interface DemoPorts {
 }
 
 /** Runs the demo until `ports.signal` aborts, then deletes its data. Returns the exit code. */
-export async function runDemo(options: DemoOptions, ports: DemoPorts): Promise<number> {
+export async function runDemo(options: DemoOptions, deps: DemoPorts): Promise<number> {
   const folder = makeFolder();
   if (folder === undefined) {
-    ports.stderr(
+    deps.stderr(
       `watercooler: Can't create a folder in ${tmpdir()}. Set TMPDIR to a writable folder.\n`,
     );
     return 1;
   }
 
   const nodes: PiProcess[] = [];
+  // Stops the demo's servers and timers, whether the user has ended the demo or it has failed.
   const ended = new AbortController();
   try {
-    const recording = await loadAndExplainRecording(options, ports);
+    const recording = await loadAndExplainRecording(options, deps);
     if (options.dryRun) return 0;
 
     const [port = 0, ...apiPorts] = await freePorts(options.port, options.nodes + 1);
@@ -101,16 +103,16 @@ export async function runDemo(options: DemoOptions, ports: DemoPorts): Promise<n
     const peers = meshPorts.map((port) => `127.0.0.1:${port}`);
     if (port !== options.port) {
       const instead = `the dashboard is at http://127.0.0.1:${port}/`;
-      ports.stderr(`Port ${options.port} is in use, so ${instead}\n`);
+      deps.stderr(`Port ${options.port} is in use, so ${instead}\n`);
     }
 
-    if (options.onReady === undefined) ports.stdout("Starting the demo office ...\n\n");
+    if (options.onReady === undefined) deps.stdout("Starting the demo office ...\n\n");
     const size: OfficeSize = options.large ? "large" : "small";
     const day = new OfficeDay(Date.now(), officeOf(size, options.nodes));
     const pis = await preparePis(folder, options.nodes, day, recording);
-    if (ports.signal.aborted) return 0;
+    if (deps.signal.aborted) return 0;
 
-    const { program, stderr } = ports;
+    const { program, stderr } = deps;
     for (const [index, apiPort] of apiPorts.entries()) {
       const pi = pis[index];
       if (pi === undefined) continue;
@@ -130,27 +132,28 @@ export async function runDemo(options: DemoOptions, ports: DemoPorts): Promise<n
 
     // The switchboard carries out the visitors' experiments, such as unplugging a Pi.
     const switchboard = new Switchboard(nodes, ended.signal);
+    // The shared address forwards to a running Pi, so it keeps working when a Pi is unplugged.
     await serveOfficeAddress(port, nodes, ended.signal);
 
     const printNotification = (message: string) => {
-      if (options.onReady === undefined) ports.stdout(`Notification: ${message}\n`);
+      if (options.onReady === undefined) deps.stdout(`Notification: ${message}\n`);
     };
     const started = recording
       ? playRecording(nodes, recording, ended.signal)
-      : startSimulation(nodes, day, { ...ports, stdout: printNotification, signal: ended.signal });
+      : startSimulation(nodes, day, { ...deps, stdout: printNotification, signal: ended.signal });
     const ready = started
       .then(() => waitForMesh(nodes, ended.signal))
       .then(() => recording && importRecordedPast(nodes, recording, ended.signal));
-    await unlessAborted(ready, ports.signal);
-    if (ports.signal.aborted) return 0;
+    await unlessAborted(ready, deps.signal);
+    if (deps.signal.aborted) return 0;
 
     switchboard.open();
-    printReady(options, ports, { folder, port }, nodes);
-    await unlessAborted(watchForCrashes(nodes, ports), ports.signal);
+    printReady(options, deps, { folder, port }, nodes);
+    await unlessAborted(watchForCrashes(nodes, deps), deps.signal);
     return 0;
   } catch (error) {
-    if (ports.signal.aborted) return 0;
-    ports.stderr(`watercooler: ${(error as Error).message}\n`);
+    if (deps.signal.aborted) return 0;
+    deps.stderr(`watercooler: ${(error as Error).message}\n`);
     return 1;
   } finally {
     ended.abort();
@@ -226,13 +229,14 @@ async function preparePis(
  * Starts the Pis, sets up the office, and sends readings until the demo ends. Resolves as soon as
  * the setup is complete.
  */
-async function startSimulation(nodes: readonly PiProcess[], day: OfficeDay, ports: DemoPorts) {
-  const { signal: ended, stdout, stderr } = ports;
+async function startSimulation(nodes: readonly PiProcess[], day: OfficeDay, deps: DemoPorts) {
+  const { signal: ended, stdout, stderr } = deps;
   const servicesUrl = await serveOutside(day, stdout, ended);
   const { office } = day;
   const warn = ({ message }: Error) => stderr(`warn  ${message}\n`);
 
   const started = nodes.map(async (node, index) => {
+    // Give the emulated chips something to measure, and then start the Pi's process.
     for (const room of node.rooms) room.wiring?.expose(room.measure(Date.now()));
     await node.plugIn();
     await nameChips(node, ended);

@@ -20,6 +20,8 @@ export async function serveOutside(
   ended: AbortSignal,
 ): Promise<string> {
   const server = createServer(async (request, response) => {
+    // The webhook receives JSON with a `room` and a `text`. A calendar request has no body, so both
+    // are undefined.
     const { room, text: message } = mappingOf(parseJson(await text(request).catch(() => "")));
     if (message) show(visibleText([room, message].filter(Boolean).join(": ")));
 
@@ -34,12 +36,13 @@ export async function serveOutside(
 function calendarOf({ startMs, office }: OfficeDay, room = ""): string {
   const start = new Date(startMs);
   // The meetings begin in the previous week. `Date` accepts a day of the month below 1.
-  const lastSunday = start.getDate() - start.getDay() - 7;
+  const previousWeekSunday = start.getDate() - start.getDay() - 7;
   const meetings = office.meetings.filter((meeting) => meeting.room === room);
   const events = meetings.flatMap(({ title, hours: [days, from, to] }, number) =>
     // `days` has a digit per weekday, with Sunday as 0. `from` and `to` are hours, such as 9.5.
     [...days].flatMap((day) => {
-      const date = lastSunday + Number(day);
+      const date = previousWeekSunday + Number(day);
+      // UTC is only used so that `toISOString` prints the hour without shifting it.
       const first = new Date(Date.UTC(start.getFullYear(), start.getMonth(), date, 0, from * 60));
       return [
         "BEGIN:VEVENT",

@@ -123,7 +123,10 @@ function wireAddedBme280(demo: DemoChannel, devices: Devices): void {
   });
 }
 
-/** Creates the feature. Without a channel, it only serves to describe its part of the API. */
+/**
+ * Creates the feature. `demo` is the channel to the demo process. Without it, the feature does
+ * nothing, and only provides the description of its API.
+ */
 export function demoFeature(demo?: DemoChannel): Feature<DemoChannel> {
   return {
     tag: "Demo",

@@ -3,9 +3,7 @@
 
 import type { Millis } from "#base/time/time";
 
-/**
- * `days` has a digit per weekday, with Sunday as 0. `from` and `to` are local hours, such as 8.5.
- */
+/** For example, `["12345", 8.5, 17]` is Monday to Friday, from 08:30 to 17:00. Sunday is 0. */
 type Hours = readonly [days: string, from: number, to: number];
 
 export interface Person {

@@ -39,6 +39,10 @@ function hostAt(lastByte: number, maker?: string): DemoHost {
 const ROUTER = hostAt(1, "AVM GmbH");
 export const PRINTER = hostAt(2, "Brother Industries, LTD.");
 export const SCREEN = hostAt(3, "LG Electronics");
+/**
+ * These hosts are missing from the Pis' neighbour tables at first, so that the scan has something
+ * to find.
+ */
 const UNDISCOVERED_HOSTS = [
   hostAt(4, "Ubiquiti Inc"),
   { ...hostAt(5, "Synology Incorporated"), mdnsName: "DiskStation.local" },

@@ -14,12 +14,12 @@ export async function serveOfficeAddress(
   pis: readonly PiProcess[],
   ended: AbortSignal,
 ): Promise<void> {
-  let holder: PiProcess | undefined;
+  let currentPi: PiProcess | undefined;
   const server = createServer({ noDelay: true }, (caller) => {
-    if (holder?.power !== "on") [holder] = runningOf(pis);
-    if (holder === undefined) return void caller.destroy();
+    if (currentPi?.power !== "on") [currentPi] = runningOf(pis);
+    if (currentPi === undefined) return void caller.destroy();
 
-    const { hostname: host, port: piPort } = new URL(holder.api);
+    const { hostname: host, port: piPort } = new URL(currentPi.api);
     const pi = connect({ host, port: Number(piPort), noDelay: true });
     caller.on("error", () => pi.destroy());
     pi.on("error", () => caller.destroy());

@@ -39,7 +39,10 @@ export class OfficeDay {
     return this.places(wallMs).filter((place) => place === room).length;
   }
 
-  /** Returns the room that each person is in, or undefined for those who are away. */
+  /**
+   * Returns the room that each person is in, or undefined for those who are away. Here and below, a
+   * person is an index into `office.people`.
+   */
   places(wallMs: Millis): readonly (string | undefined)[] {
     const atMs = wallMs - (wallMs % STEP_MS);
     if (this.latest.atMs !== atMs) {
@@ -80,12 +83,12 @@ export class OfficeDay {
 }
 
 /**
- * Returns the first minute for which `holds` is false, searching from `wallMs` in steps of
+ * Returns the first minute for which `condition` is false, searching from `wallMs` in steps of
  * `stepMs`. A negative step searches backwards.
  */
-function firstMinuteWithout(holds: (atMs: Millis) => boolean, wallMs: Millis, stepMs: Millis) {
+function firstMinuteWithout(condition: (atMs: Millis) => boolean, wallMs: Millis, stepMs: Millis) {
   let atMs = wallMs - (wallMs % STEP_MS);
-  while (holds(atMs)) atMs += stepMs;
+  while (condition(atMs)) atMs += stepMs;
   return atMs;
 }
 
@@ -124,7 +127,10 @@ export class DemoRoom {
   private atMs: Millis | undefined;
   private energyKwh = 0;
 
-  /** In a room without `wiring`, all readings are pushed to the Pi's API. */
+  /**
+   * `name` is the room's key, and `wiring` describes the emulated sensor chips of its Pi. In a room
+   * without `wiring`, all readings are pushed to the Pi's API.
+   */
   constructor(
     readonly day: OfficeDay,
     readonly name: string,

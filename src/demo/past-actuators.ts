@@ -25,6 +25,7 @@ const COOLING = { start: 0.3, stop: -0.2 };
 /** The actuator of one room. In a room without one, nothing ever runs. */
 export class PastActuator {
   private readonly actuator: ActuatorPlan | undefined;
+  /** The temperature to heat to outside working hours, in °C. */
   private readonly eco: number;
   private isOn = false;
   /** Whether the room is in an early start, which is heating or cooling before working hours. */
@@ -45,6 +46,8 @@ export class PastActuator {
   follow(date: Date, readings: readonly DemoReading[]): readonly DemoReading[] {
     if (this.actuator === undefined) return [];
 
+    // `formerComfort` is set if the room's comfort temperature was different before the demo
+    // started.
     const { id: sensor, kind, formerComfort } = this.actuator;
     const comfort = formerComfort ?? this.actuator.comfort ?? 0;
     const measured = (wanted: string) =>
@@ -76,7 +79,8 @@ export class PastActuator {
       { temperature, isHeating: this.isOn },
     );
 
-    // The threshold for stopping differs from the one for starting. A missing target never applies.
+    // `HEATING` and `COOLING` hold the offsets from the target at which to start and to stop. A
+    // missing target becomes an infinite one, so that its comparison is always false.
     const edge = this.isOn ? "stop" : "start";
     this.isEarly = state === "early";
     this.isOn =

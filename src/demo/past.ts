@@ -1,10 +1,14 @@
 // Generates weeks of history for the demo, so that its charts and reports have data from the start.
 // The rooms are simulated step by step, and the readings are written straight into a history file.
 //
-// The history has three tiers: raw readings, the means of minutes and the means of hours. Each tier
-// divides time into spans, and stores a finished span as one segment. The raw readings of the
-// current span go into a journal instead. A bucket holds one reading, or sums up several, in whole
-// `steps` of its kind's resolution. `holdMs` is the expected time between two readings.
+// The history has three tiers. Each divides time into spans, and stores a finished span as one
+// segment. `spanStart` rounds a time down to the start of its span:
+// - "raw" has single readings, in spans of one hour. The current hour goes into a journal instead.
+// - "minute" has the means of minutes, in spans of one day.
+// - "hour" has the means of hours, in spans of ten days.
+//
+// A bucket holds one reading, or sums up several. Values are stored as whole multiples (`steps`) of
+// their kind's resolution. `holdMs` is the expected time between two readings.
 
 import { createHash } from "node:crypto";
 import { groupBy } from "#base/group-by";
@@ -49,6 +53,7 @@ export function writePast(path: string, pis: readonly DemoPi[], day: OfficeDay):
   writeSeries(path, simulate(pis, day, recentFrom(day.startMs)), day.startMs);
 }
 
+/** Returns the start of the recent past, which is the start of yesterday in UTC. */
 function recentFrom(startMs: Millis): Millis {
   return spanStart("minute", startMs - DAY_MS);
 }
@@ -112,8 +117,8 @@ interface PastSeries extends SeriesName {
 }
 
 /**
- * One step of the simulation. All readings are stored if `isDue`, and otherwise only changed
- * states.
+ * One step of the simulation. If `isDue`, all its readings are stored. Otherwise, only states such
+ * as motion or a setpoint are stored, and only if they have changed.
  */
 interface Moment {
   readonly date: Date;
@@ -139,6 +144,7 @@ function simulate(pis: readonly DemoPi[], day: OfficeDay, recentMs: Millis): rea
     const atMs = date.getTime();
     for (const { id: origin, room, meetings, actuator, roomSeries } of rooms) {
       const measured = room.measure(atMs, actuator.running);
+      // Leave a few gaps in the reception's history, as if its Pi had been unplugged.
       if (room.name === "reception" && unplugged.includes(date.toDateString())) continue;
 
       const readings = [...measured, ...actuator.follow(date, measured)];

@@ -17,6 +17,7 @@ export function piOptions(demo: DemoChannel, config: Config, clock: Clock, board
   const { network } = demo;
   const ports = {
     parameters: demoParameters(network.piCount),
+    // During a simulated network partition, `away` lists the Pis on the other side.
     isCutOff: (peer) => demo.away.includes(peer),
     hardware: {
       ...board,
@@ -27,7 +28,8 @@ export function piOptions(demo: DemoChannel, config: Config, clock: Clock, board
       // The browser runs on the same computer as the Pis, so treat it as the simulated visitor's
       // phone.
       machineIp: VISITOR.ip,
-      // Otherwise, the Pi would forget phones that left on Friday before the demo registers them.
+      // The demo starts with a made-up past, and only then registers people's phones. Keep hosts
+      // for at least a week, so that a phone that was last seen on Friday is still known by then.
       keepHostsMsMin: 7 * DAY_MS,
       actuators: [HEATER.id, AIR_CONDITIONER.id],
     },
@@ -35,7 +37,8 @@ export function piOptions(demo: DemoChannel, config: Config, clock: Clock, board
     writeFirstRows: (context) => rememberHosts(context, network),
   } satisfies Partial<RunPorts>;
 
-  // Otherwise, the Pi would delete last month's per-minute history before its settings arrive.
+  // The demo comes with weeks of per-minute history, but only applies the office's settings after
+  // the Pi has started. Keep that history for 70 days, so that it isn't deleted in the meantime.
   const history = { ...config.history, minutesMs: 70 * DAY_MS };
   return { config: { ...config, history }, ports };
 }

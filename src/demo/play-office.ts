@@ -1,5 +1,8 @@
 // Sets up the simulated office through the Pis' API, as an administrator would, and then keeps the
 // Pis supplied with readings.
+//
+// A room with `wiring` has emulated sensor chips and pins, which its Pi reads with the real
+// drivers. The other readings are pushed through the API.
 
 import { setTimeout as delay } from "node:timers/promises";
 import type { Values } from "#base/settings/values";
@@ -22,7 +25,7 @@ const READINGS_PER_REQUEST = 100;
 const SCAN = { msMax: 120 * SECOND_MS, pollMs: 100 };
 
 const SETTINGS = {
-  // A visitor shouldn't have to wait for these alerts.
+  // `for: null` removes a rule's delay, because a visitor shouldn't have to wait for these alerts.
   rules: {
     stuffy: { ...READY_RULES.stuffy, for: null },
     window: { ...READY_RULES.window, for: null },
@@ -62,7 +65,8 @@ export async function nameChips(pi: PlayedPi, signal: AbortSignal): Promise<void
       }
       await delay(SCAN.pollMs, undefined, { signal });
     }
-    // If the chips were found in different scans, the second one has to be confirmed.
+    // If the chips were found in different scans, the second one only counts for the room's values
+    // once someone confirms that with `counts_for_room`.
     await pi.send("PATCH", path, { ...settings, counts_for_room: true });
   }
 }
@@ -72,7 +76,10 @@ export async function nameChips(pi: PlayedPi, signal: AbortSignal): Promise<void
  */
 const ACTUATOR = { platform: "simulated_switch", min_run_time: "0s", min_off_time: "0s" };
 
-/** Adds the devices in the rooms of a Pi, apart from its chips and those that need a fake. */
+/**
+ * Adds the devices in the rooms of a Pi, apart from its chips and the actuators whose real driver
+ * talks to a fake device.
+ */
 export async function addDevices(pi: PlayedPi): Promise<void> {
   const devices = pi.rooms.flatMap((room) =>
     devicesIn(room).map(({ id, ...device }) => [id, { ...device, node: pi.id, room: room.name }]),
@@ -107,7 +114,8 @@ function devicesIn({ day, sensors, wiring, plan: { name, actuator, window } }: D
 
 /**
  * Does what an administrator would do in the first week. It configures rules and rooms, registers
- * phones and uploads floor plans. `outside` is the URL that `serveOutside` returned.
+ * phones and uploads floor plans. `outside` is the URL of the demo's fake server for calendars and
+ * notifications.
  */
 export async function configureOffice(
   pi: PlayedPi,

@@ -9,6 +9,7 @@ export const DEMO_ADMINISTRATOR = { name: "Olivia", password: "only for the demo
 const piSchema = v.object({ id: nodeId, name: v.string(), power: word(["on", "starting", "off"]) });
 export type DemoPower = v.InferOutput<typeof piSchema>["power"];
 
+/** One of the two groups of Pis into which the demo can split its network. */
 const halfSchema = v.object({
   nodes: described(list(nodeId), "The Pis in this half."),
   node_names: described(list(v.string()), "Their names, in the same order."),
@@ -48,6 +49,11 @@ const emergenciesSchema = v.object({
   overheating: v.boolean(),
 });
 
+/**
+ * A failure that the user has staged, or the Pis' reaction to it. "agreed" means that the Pis are
+ * in sync, and "halves-agreed" that they are within each half. "heater-left" means that the
+ * heater's Pi was unplugged, and "heater-taken" that another Pi has taken the heater over.
+ */
 const eventSchema = v.object({
   type: word([
     "unplugged",

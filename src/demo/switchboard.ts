@@ -76,6 +76,8 @@ export class Switchboard {
   private async act(request: DemoRequest, sender: PiProcess): Promise<DemoRefusal | undefined> {
     if (this.ended.aborted) return STOPPING;
     if (request === "poll") return undefined;
+    // This request comes from a Pi, not from a visitor. When someone adds a BME280 to that Pi or
+    // removes it, we connect or disconnect an emulated chip to match.
     if (typeof request === "object" && "hasAddedBme280" in request) {
       sender.rooms[0]?.wiring?.setWire({ chip: "bme280", isConnected: request.hasAddedBme280 });
       return undefined;

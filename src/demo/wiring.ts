@@ -9,7 +9,10 @@ import { CHIP_ADDRESSES, type ChipName } from "#firmware-bridge/emulated/descrip
 import { idOfDiscovered } from "#office/devices/discovered-devices";
 import type { EmergencyChange } from "./schemas.ts";
 
-/** This leaves the default address free for a BME280 that a visitor adds. */
+/**
+ * A BME280 at its alternative I2C address. That leaves the default address free for one that a
+ * visitor adds.
+ */
 const THERMOMETER = "bme280-0x77";
 const CHIP_OF_KIND: Partial<Record<Kind, ChipName>> = {
   temperature: THERMOMETER,
@@ -31,7 +34,10 @@ export const PIN_SENSORS: Partial<Record<Kind, object>> = {
 export const LEAK_SENSOR = { platform: "gpio", kind: "leak", pin: 26, pull: "up", inverted: true };
 const OVERHEATED_DEG_C = 45;
 
-/** The emulated board of one Pi. It has no chips until it gets its first values. */
+/**
+ * The emulated board of one Pi. Each change is written to a file, which the Pi's emulated I2C bus
+ * and pins read. That file has no chips until the first change.
+ */
 export class Wiring {
   readonly emergencies = { leak: false, overheating: false };
   private values = new Map<Kind, number>();

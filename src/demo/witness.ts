@@ -24,7 +24,10 @@ type UndatedEvent = Omit<DemoEvent, "at">;
 /** A change to the power or the network, after which the Pis don't agree yet. */
 interface Disruption {
   readonly atMs: Millis;
-  /** Returns an additional event to record once all Pis agree, if there is one. */
+  /**
+   * Returns an additional event to record once all Pis agree, if there is one. For example, it says
+   * which target won after both halves of a partition had set one.
+   */
   readonly outcome: (() => Promise<UndatedEvent | undefined>) | undefined;
 }
 
@@ -54,7 +57,10 @@ export class Witness {
     }
   }
 
-  /** Records a change to the power or network, and starts timing how long the Pis take to agree. */
+  /**
+   * Records a change to the power or network, and starts timing how long the Pis take to agree. By
+   * default, an outcome that is still pending from the previous change is carried over.
+   */
   noteChange(change: UndatedEvent, outcome = this.disruption?.outcome): void {
     this.note(change);
     this.disruption = { atMs: performance.now(), outcome };
@@ -62,6 +68,7 @@ export class Witness {
     if (change.type === "healed") this.isRejoining = true;
 
     const isHeaterPiUnplugged = change.type === "unplugged" && this.heaterPi?.id === change.node;
+    // This event says that the heater has no Pi until another one takes over.
     if (isHeaterPiUnplugged) this.note({ ...change, type: "heater-left" });
   }
 
@@ -103,7 +110,8 @@ export class Witness {
   }
 
   private async pollHeater(): Promise<void> {
-    // Both halves can reach the plug, but the half without the thermometer leaves it to the other.
+    // During a partition, both halves can reach the heater's plug. The half with the thermometer of
+    // the heater's room controls it, so only ask that half.
     const groups = this.runningGroups();
     const deciding = groups.some(hasThermometer) ? groups.filter(hasThermometer) : groups;
     const pi = (await Promise.all(deciding.map(findHeaterPi))).find(Boolean);
@@ -135,6 +143,7 @@ export class Witness {
   }
 }
 
+/** Whether one of these Pis measures the temperature in the heater's room. */
 function hasThermometer(pis: readonly PiProcess[]): boolean {
   return pis.some(({ rooms }) => rooms.some(({ name }) => name === HEATER.room));
 }

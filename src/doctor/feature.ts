@@ -145,8 +145,9 @@ async function examineMachine(
   files: Hardware["files"],
   supply: SupplyWatch,
 ): Promise<readonly Finding[]> {
-  const now = { node: "runs", wallMs: clock.wallMs(), supply: () => supply.read() } as const;
-  const results = machineChecks(config, now, files).map(([name, run]) =>
+  // Tell the checks that the node is running, since we are inside it.
+  const situation = { node: "runs", wallMs: clock.wallMs(), supply: () => supply.read() } as const;
+  const results = machineChecks(config, situation, files).map(([name, run]) =>
     run().catch((error) => [
       warning(name, "This check couldn't be completed.", asSentence(messageOf(error))),
     ]),

@@ -67,6 +67,7 @@ export function machineChecks(
 /** Checks that the clock is set. The node doesn't depend on it, but people read its timestamps. */
 export async function checkClock(wallMs: number, run: RunProgram): Promise<readonly Finding[]> {
   const fix = 'Run "sudo timedatectl set-ntp true", and check that the Pi can reach a time server.';
+  // `CLOCK_SET_S` is the start of 2025. A clock that shows an earlier time was never set.
   if (wallMs < CLOCK_SET_S * SECOND_MS)
     return [
       failure(

@@ -118,7 +118,8 @@ const HOT = 80_000;
 
 /**
  * Checks a Pi's power supply and temperature. The firmware also remembers problems since boot,
- * which are included if `vcgencmd` works. The service isn't allowed to query the firmware.
+ * which are included if `vcgencmd` works. It doesn't work for the installed service, which isn't
+ * allowed to query the firmware.
  */
 export async function checkPower(
   supply: SupplyState,

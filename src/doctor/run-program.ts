@@ -1,4 +1,5 @@
-// Lets the doctor's checks run system programs without having to handle their failures.
+// Lets the checks of `watercooler doctor` run system programs without having to handle their
+// failures.
 
 import { runTool } from "#firmware-bridge/run-tool";
 
@@ -6,6 +7,7 @@ import { runTool } from "#firmware-bridge/run-tool";
 export type RunProgram = (command: string, ...args: readonly string[]) => Promise<string>;
 
 export const runProgram: RunProgram = (command, ...args) =>
+  // The last argument is the error message for a missing program, which we discard anyway.
   runTool(command, args, "")
     .catch(() => "")
     .then((output) => output.trim());

@@ -4,11 +4,12 @@
 import type { Attribution } from "#mesh/protocol/crdt/remove-wins-map";
 
 /**
- * The author of a change, as it is stored with the value.
- *
+ * The author of a change, as it is stored with the value. Each has a `name` and an optional `id`.
  * - An administrator or an API token is stored with its name and id.
- * - A visitor's name is their IP address. For a registered phone we store the MAC address instead
- *   of the person's name, so that the name disappears when the phone is removed.
+ * - "root" is a command on the Pi itself, or the Pi's configuration file.
+ * - A visitor is someone who hasn't signed in, and their name is their IP address. For a registered
+ *   phone we store the MAC address instead of the person's name, so that the name disappears when
+ *   the phone is removed.
  */
 export interface Author extends Attribution {
   readonly kind: "administrator" | "root" | "token" | "visitor" | "mqtt";

@@ -100,7 +100,10 @@ export type ActionDetails = Readonly<Record<string, string | number>>;
 
 /** The sender of a request. Operations use it to store changes on the sender's behalf. */
 export interface Caller extends RequestSender, Rights {
-  /** The setting `access.people_and_hosts` when the request arrived. See `audienceOf`. */
+  /**
+   * Whether callers who aren't administrators may see people and hosts. This is the setting
+   * `access.people_and_hosts` when the request arrived.
+   */
   readonly peopleAndHosts: "shown" | "hidden";
   /** Looks up the sender's host. Resolves to undefined if this Pi can't identify it. */
   host(): Promise<CallingHost | undefined>;
@@ -125,13 +128,17 @@ export interface Caller extends RequestSender, Rights {
 /** Whether a caller is allowed to call an operation that requires `need`. */
 export function meets({ from, role }: Pick<Caller, "from" | "role">, need: Need): boolean {
   if (need === "nothing") return true;
-  // Root keeps its rights even if the command also sends a token from its environment.
+  // A request through the socket file comes from root. If the command also sends a token from its
+  // environment, `role` is that token's role, so these two checks use `from`.
   if (need === "root") return from === "socket";
   if (need === "view" && (role === "use" || from === "socket")) return true;
   return role === "admin" || role === need;
 }
 
-/** Decides how much a caller may read. All responses, live lists and metrics follow this. */
+/**
+ * Decides how much a caller may read. "administrators" see everything, "users" see people and
+ * hosts, and "restricted" readers don't. All responses, live lists and metrics follow this.
+ */
 export function audienceOf(caller: Caller): Audience {
   if (meets(caller, "admin")) return "administrators";
   return caller.peopleAndHosts === "shown" ? "users" : "restricted";

@@ -63,6 +63,7 @@ export interface Feature<T = unknown, Context extends FeatureContext = FeatureCo
   readonly tag?: string;
   readonly tables?: readonly Table[];
   readonly operations?: readonly Operation<T>[];
+  /** The lists of documents that the Pi keeps up to date in open dashboards. */
   readonly live?: readonly LiveList<T>[];
   /**
    * The feature's `schemas.ts` module. Its exports name the schemas in `/openapi.json`, so that
@@ -100,14 +101,17 @@ export interface Feature<T = unknown, Context extends FeatureContext = FeatureCo
    */
   impliedChanges?(changes: readonly Change[], feature: T): readonly Change[];
   /**
-   * Returns the fields of a thing that exists without a row, such as a sensor that a Pi has added
-   * automatically, or undefined for any other entry key. The first edits of such a thing on two Pis
-   * are then merged, instead of competing as two creations.
+   * Returns the initial fields of an item that exists without being stored, such as a sensor that a
+   * Pi has added automatically. Returns undefined for any other entry key.
+   *
+   * If people then rename that sensor on one Pi and move it on another, both edits start from these
+   * fields and are merged. Otherwise, they would compete as two creations of the sensor.
    */
   defaultsOf?(entryKey: string, feature: T): unknown;
   /**
    * Returns the feature's current problems, for the single list of problems that all views show.
-   * Every Pi calls this every few seconds, so it must not compute room views.
+   * Every Pi calls this every few seconds, so it must avoid expensive work, such as computing the
+   * current values of all rooms.
    */
   problems?(feature: T, context: FeatureContext): readonly Problem[];
   /**
@@ -276,6 +280,7 @@ export async function createFeatures<Node extends BareNode>(
       [...after, ...before].flatMap((service) => service.metrics?.(scope, reader) ?? []),
   };
 
+  // A `Wiper` removes a table's deleted names and secrets from the database files.
   for (const table of node.mesh.tables.privateLwwMaps) context.run(new Wiper(node, table));
   for (const feature of list) {
     const created = await feature.create(context);

@@ -6,7 +6,7 @@ import { itemGone } from "#base/problems/refusals";
 import { described, list, textParameter } from "./fields.ts";
 import { type Call, type ListFilter, type Operation, operation, Refused } from "./operation.ts";
 
-/** Describes a list that anyone with the "view" role can fetch. */
+/** Describes a list that anyone with the "view" role can fetch. `T` is the running feature. */
 interface ListDeclaration<T, S extends v.GenericSchema> {
   readonly path: `/${string}`;
   readonly summary: string;

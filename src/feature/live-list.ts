@@ -1,5 +1,8 @@
 // Live lists are how a feature pushes data to open dashboards. The feature only declares how to
 // read the list, and `src/api` sends the changes over the `/v1/live` WebSocket.
+//
+// A "reader" is a client of that socket. It can tell the Pi which rooms it is showing, so that less
+// urgent updates can be delayed.
 
 import type * as v from "valibot";
 import type { Audience } from "#base/problems/audience";
@@ -27,8 +30,8 @@ export interface LiveList<T = unknown, Item extends object = object> {
   /** Fields that change constantly. An item isn't sent again if only these fields have changed. */
   readonly ignoredFields?: readonly string[];
   /**
-   * Returns the seconds since the item was last confirmed. Define this if readers should be told
-   * about every confirmation.
+   * Returns the item's age in seconds. If this is defined, an item is also sent again when its age
+   * starts over, because it was confirmed without changing.
    */
   ageS?(item: Item): number | undefined;
   /**
@@ -40,13 +43,13 @@ export interface LiveList<T = unknown, Item extends object = object> {
   /** Set this if the feature only runs on some Pis. The other Pis omit the list from snapshots. */
   readonly isOptional?: true;
   /**
-   * Set this if the list is expensive to read. Reading it is then postponed while every reader is
-   * showing only some items of a list.
+   * Set this if the list is expensive to read. Reading it is then postponed for a limited time,
+   * unless some reader is showing all rooms.
    */
   readonly isCostly?: true;
   /**
    * Whether a change can be delayed for readers that aren't showing the item. Only one list may
-   * define this method.
+   * define this method, and that is the list of rooms.
    */
   canWait?(before: Item, after: Item, isSame: (left: unknown, right: unknown) => boolean): boolean;
 }

@@ -7,7 +7,10 @@ import type { CallingHost, Rights } from "./caller.ts";
 
 /** The caller who is requesting the changes. */
 export interface Requester extends Rights {
-  /** The caller's host. It is not looked up for administrators, who don't need one. */
+  /**
+   * The phone or computer that sent the request. It isn't looked up for administrators, who may
+   * change everything anyway.
+   */
   readonly host: CallingHost | undefined;
   /** The client's IP address, for the audit log. It must not decide any permission. */
   readonly address?: string | undefined;

@@ -1,5 +1,5 @@
 // The query parameters `room`, `floor` and `building`, which filter every list whose items belong
-// to rooms. They are declared here, so that the features that come before `rooms` can use them too.
+// to rooms. They are declared here, so that even the features that `rooms` depends on can use them.
 
 import type { FeatureContext, PlaceQuery } from "./feature.ts";
 import { optionalField, textParameter } from "./fields.ts";
@@ -29,6 +29,7 @@ export function selectRooms(
 ): ReadonlySet<string> | undefined {
   if ((place.room ?? place.floor ?? place.building) === undefined) return undefined;
 
+  // Only the `rooms` feature defines `findRooms`. Searching for it avoids importing that feature.
   return new Set(
     [...features].flatMap(([declared, feature]) => declared.findRooms?.(place, feature) ?? []),
   );

@@ -82,6 +82,7 @@ export function buildNextRecord(
   random: number,
 ): AnnouncementRecord {
   const kept = listAnnouncedTopics(records).filter((topic) => !ended.includes(topic));
+  // The current records come first, so that they are still superseded if the list is cut short.
   const ids = new Set([...currentRecords(records), ...records].map(({ id }) => id));
   return {
     id: Math.floor(random * RECORD_ID_MAX),

@@ -1,8 +1,12 @@
 // Sends alerts and reports to the office's destinations, and retries failed deliveries.
 //
 // Each destination has one job for each type of notification that it receives. Every Pi polls all
-// jobs, but only sends the messages of those for which it is the announcer. `announcements.ts`
-// explains how the Pis agree on the announcer and on what has been sent.
+// jobs, but only one Pi, the job's announcer, sends its messages.
+//
+// A topic identifies an alert or a report. A job's source compares the topics that were already
+// announced with the current situation, and the difference is the news. After sending it, the
+// announcer writes the topics to a replicated record, from which any other Pi can continue.
+// `announcements.ts` has the details.
 
 import { reasonOf } from "#base/http-request";
 import { englishOf } from "#base/problems/diagnosis";
@@ -41,8 +45,8 @@ const CUT_OFF_MS = HOUR_MS;
 const CUT_OFF_FAILURES = 5;
 /**
  * For this long after starting, a Pi leaves warnings to the Pis that have tracked the problems for
- * longer. The period ends before its first alert can be due, so that Pis that start together have
- * agreed on the announcer by then.
+ * longer. A problem usually has to last for `LASTING_MS` before it is announced. This period ends
+ * earlier, so that Pis that start together have agreed on the announcer by then.
  */
 const FRESH_MS = LASTING_MS - 30 * SECOND_MS;
 /**
@@ -56,7 +60,10 @@ const TEST_TEXT = "This is a test message from Watercooler. Your notifications w
 
 type JobType = Notifier["events"][number];
 
-/** How often to look for each type of message. Looking for warnings runs all checks. */
+/**
+ * How often to look for each type of message, where 0 means at every update. Looking for warnings
+ * is expensive, because it runs all checks for problems.
+ */
 const POLL_MS: Readonly<Record<JobType, Millis>> = {
   critical: 0,
   warning: 5 * SECOND_MS,
@@ -261,6 +268,7 @@ export class Announcer implements Service {
     job.source.watch?.(announced, nowMs, role);
 
     const news = role === "announcer" ? job.source.next(announced, nowMs) : undefined;
+    // There is nothing to send. News without content only updates the record.
     if (news?.content === undefined) {
       job.pending = undefined;
       if (news !== undefined) this.record(key, news);
@@ -281,8 +289,8 @@ export class Announcer implements Service {
     // Hold the message back until it is due, and while any of the limits applies.
     if (pending.state !== "waiting" || pending.nextAttemptMs > nowMs) return;
     if (nowMs - (destination.knownSinceMs ?? nowMs) < NEW_DESTINATION_MS) return;
-    const isCutOff = (pending.cutOffUntilMs ?? nowMs) > nowMs;
-    if (isCutOff && this.context.services.nodes.isInSmallerPart()) return;
+    const wasRecentlyCutOff = (pending.cutOffUntilMs ?? nowMs) > nowMs;
+    if (wasRecentlyCutOff && this.context.services.nodes.isInSmallerPart()) return;
     if (sentMs.length >= PER_MINUTE_MAX) return;
 
     sentMs.push(nowMs);
@@ -329,6 +337,8 @@ export class Announcer implements Service {
     const backoffMs = pauseMs(pending.failures, random.next());
     pending.nextAttemptMs = clock.monotonicMs() + Math.max(requestedDelayMs, backoffMs);
 
+    // If neither the destination nor most other Pis can be reached, this Pi is cut off. See
+    // `CUT_OFF_MS`.
     const isUnanswered = delivery.outcome === "later" && !delivery.isAnswer;
     const isCutOff =
       isUnanswered && pending.failures >= CUT_OFF_FAILURES && services.nodes.isInSmallerPart();

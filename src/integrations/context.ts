@@ -25,7 +25,10 @@ interface OfficeSource {
   knownRooms(): readonly KnownRoom[];
   /** Returns the readings of all sensors, or only of the sensors in the given rooms. */
   readings(rooms?: ReadonlySet<string>): readonly ReadingView[];
-  /** Returns the rooms that these entries affect. See `urgentlyChangedRooms`. */
+  /**
+   * Returns the rooms in which these entries make an urgent change, such as motion. "unknown" means
+   * that any room may have changed.
+   */
   changedRooms(entries: readonly Entry[]): ReadonlySet<string> | "unknown";
   readonly subscribe: FeatureContext["subscribe"];
 }
@@ -47,7 +50,9 @@ export interface NodeServices extends AskServices {
 /** The parts of the node that an integration can use. */
 export interface IntegrationContext extends NodeContext {
   readonly config: OfficeSettings;
+  /** The replicated records through which the Pis agree on who sends what. */
   readonly records: IntegrationRecords;
+  /** Tells whether this node has heard enough from the others to act on behalf of the office. */
   readonly readiness: Readiness;
   readonly services: NodeServices;
 }

@@ -84,12 +84,17 @@ export class Attempts {
     this.hasSucceeded = false;
     if (this.failures === 0) this.failingSinceMs = this.clock.monotonicMs();
 
-    const isShared = failure.outcome === "refused" && failure.isSameForAllPis;
-    this.failures = isShared ? 0 : this.failures + 1;
+    // If every Pi would be refused, a handover is pointless. A count of 0 keeps `isFailing` false.
+    const wouldFailOnAllPis = failure.outcome === "refused" && failure.isSameForAllPis;
+    this.failures = wouldFailOnAllPis ? 0 : this.failures + 1;
     this.note(failure);
   }
 
-  /** Whether another node should take over. This expires, so that this node can try again. */
+  /**
+   * Whether another node should take over. That is the case at once after a refusal, and after
+   * `FAILING_MS` of temporary failures. It ends `REFUSED_MS` after the last failure, so that this
+   * node can try again.
+   */
   isFailing(): boolean {
     const nowMs = this.clock.monotonicMs();
     if (!this.lastFailure || this.failures === 0 || nowMs - this.lastFailure.atMs >= REFUSED_MS)

@@ -27,7 +27,15 @@ const COUNTERS = {
 export class IntegrationsService implements Service {
   private running: (Service & Pick<Announcer, "test" | "states">) | undefined;
   private failure: string | undefined;
+  /**
+   * The replicated records with which the Pis divide the work. Stopping them ends the integrations'
+   * timers.
+   */
   private records: IntegrationRecords | undefined;
+  /**
+   * Tells when this node has learnt enough from the other Pis not to repeat work that they have
+   * already done.
+   */
   private readonly readiness: Readiness;
   /** The settings of the running integrations, as JSON. */
   private applied = "";
@@ -63,12 +71,14 @@ export class IntegrationsService implements Service {
   }
 
   start(): Promise<void> {
-    this.settings.subscribe(() => void this.apply());
+    this.settings.subscribe(() => void this.restartIfChanged());
 
-    // Track readiness from the start, so that an integration that is added later can act at once.
-    const isReady = () => (this.readiness.isReady() ? "stop" : undefined);
-    this.context.mesh.every(SECOND_MS, isReady);
-    return this.apply();
+    // Poll until the node is ready, because `isReady` only notices the first connection when it is
+    // called. An integration that is added later can then act at once. Returning "stop" ends the
+    // timer.
+    const pollReadiness = () => (this.readiness.isReady() ? "stop" : undefined);
+    this.context.mesh.every(SECOND_MS, pollReadiness);
+    return this.restartIfChanged();
   }
 
   async stop(): Promise<void> {
@@ -82,7 +92,7 @@ export class IntegrationsService implements Service {
     const index = currentSettings(this.context.replica).notificationNames.indexOf(name);
     if (index < 0) return undefined;
 
-    await this.apply();
+    await this.restartIfChanged();
     return (
       this.running?.test(index) ?? {
         outcome: "later",
@@ -92,7 +102,7 @@ export class IntegrationsService implements Service {
   }
 
   /** Starts the integrations again if their settings have changed. */
-  private apply(): Promise<void> {
+  private restartIfChanged(): Promise<void> {
     const config = this.settings.now;
     const { notifications, chat, mqtt, influx, heartbeat, office, neighbours } = config;
     const systems = [notifications, chat, mqtt, influx, heartbeat];

@@ -1,5 +1,9 @@
 // Decides when the weekly report is due. The file also has two helpers for `alerts/`, which makes
 // the same decision for alerts.
+//
+// Each notification destination has a replicated record of the "topics" that it has been sent
+// (`announced`). A `NewsSource` is polled with that list. It returns the topics to add (`begun`)
+// and to remove (`ended`), and the message to send (`content`).
 
 import { LASTING_MS } from "#base/problems/problem-types";
 import { CLOCK_SET_S, DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
@@ -10,7 +14,7 @@ import type { IntegrationContext } from "./context.ts";
 import { sanitiseLine } from "./notifier.ts";
 
 /** The report is due this long after the start of Monday, in the office's time zone. */
-const REPORT_MS = 8 * HOUR_MS;
+const REPORT_TIME_OF_DAY_MS = 8 * HOUR_MS;
 /** The number of reports to remember, in case the clocks jump back. */
 const REPORTS_MAX = 8;
 /** From this day on, too little of the week is left for a report. Monday is 0. */
@@ -61,19 +65,21 @@ export function reportNews(context: IntegrationContext): NewsSource {
     const dateOf = (day: number) => localTime("UTC", localMs + (day - weekday) * DAY_MS).date;
     const monday = dateOf(0);
 
-    // The other Pis may be behind a network partition, and may have sent the report. Give them a
-    // day to come back with their record.
-    const dueMs = REPORT_MS + (nodes.isInSmallerPart() ? DAY_MS : 0);
+    // If this Pi can't reach most of the office, the other Pis may have sent the report. Give them
+    // a day to come back with their record.
+    const dueMs = REPORT_TIME_OF_DAY_MS + (nodes.isInSmallerPart() ? DAY_MS : 0);
     const sinceMondayMs = weekday * DAY_MS + minute * MINUTE_MS;
     if (announced.includes(monday) || sinceMondayMs < dueMs) return undefined;
 
-    // A new destination may belong to a new office, so mark the past week's report as sent. At the
-    // weekend, do the same for next Monday's report.
+    // A destination without any topics is new, and may belong to a new office with nothing to
+    // report. So mark the past week's report as sent, without sending it. At the weekend, do the
+    // same for next Monday's report.
     if (announced.length === 0) {
       return { begun: weekday < SATURDAY ? [monday] : [monday, dateOf(7)], ended: [] };
     }
 
-    // Wait a little, because after a power cut, the other Pis and the correct time arrive late.
+    // Wait until the report has been due for a few minutes (`LASTING_MS`), because after a power
+    // cut, the other Pis and the correct time arrive late.
     const dueSinceMs = due.update([monday], nowMs).get(monday) ?? nowMs;
     if (nowMs - dueSinceMs < LASTING_MS) return undefined;
     return { begun: [monday], ended: [], content };

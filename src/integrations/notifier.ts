@@ -8,7 +8,10 @@ import { nameOfRoomKey } from "#base/text/room-name";
 import { visibleText } from "#base/text/visible-text";
 import type { Delivery } from "./delivery.ts";
 
-/** The content of a message. Only an `info` alert has a room and a kind. */
+/**
+ * The content of a message. The fields from `room` to `unit` are only set for an `info` alert,
+ * which is a rule's suggestion for one room, such as "Please open a window."
+ */
 export interface Content {
   readonly type: "alert" | "solved" | "report" | "test";
   /** The severity of the alerts that began or were solved. */
@@ -20,7 +23,7 @@ export interface Content {
   /** The reading that raised the alert, if it is known. */
   readonly value?: number | boolean | undefined;
   readonly unit?: string | undefined;
-  /** The causes of the alerts that began or were solved. */
+  /** The IDs of the underlying problems of the alerts that began or were solved. */
   readonly causes?: readonly string[];
 }
 

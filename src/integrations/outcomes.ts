@@ -1,5 +1,6 @@
-// Tells whether the office as a whole is connected to an integration. Only a few Pis connect to
-// each system, so they publish their outcomes, and any Pi can then answer an administrator.
+// Tells whether the office as a whole is connected to an external system, such as an MQTT broker.
+// Only a few Pis connect to each system. Each of them publishes its "outcome", so that any Pi can
+// show the status. An outcome has the system's ID and, if connecting failed, the reason.
 
 import { cutToBytes } from "#base/bytes/bytes";
 import { ONLY } from "#mesh/tables/keys";

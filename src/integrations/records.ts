@@ -1,9 +1,10 @@
-// Reads and writes the replicated records with which nodes divide the work of the integrations: the
-// systems that each node can reach, the topics that it has announced, and the chat questions that
-// it has claimed.
-//
-// A "system" is an outside service, such as Slack. Each node has a single row in `systemsTable`,
-// whose key is `ONLY`.
+// Reads and writes the replicated records with which nodes divide the work of the integrations.
+// Each node writes its own rows in three tables:
+// - `systemsTable` lists the outside services ("systems"), such as Slack, that the node has
+//   configured or can't reach. It has a single row, whose key is `ONLY`.
+// - `announcedTable` lists the alerts and reports that have been sent, so that no node sends them
+//   again.
+// - `answeredTable` holds the node's claims on chat questions, so that only one node answers each.
 
 import { toHex, utf8 } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
@@ -34,7 +35,7 @@ type RecordsContext = Pick<NodeContext, "self" | "replica" | "clock"> & {
 };
 
 export class IntegrationRecords {
-  private published = "";
+  private publishedSystemsJson = "";
   private isStopped = false;
 
   constructor(
@@ -46,7 +47,10 @@ export class IntegrationRecords {
     return this.context.self;
   }
 
-  /** Whether this node is a clone of another node. A clone leaves all work to the original. */
+  /**
+   * Whether this node runs from a copy of another node's SD card. A clone leaves all work to the
+   * original.
+   */
   get isClone(): boolean {
     return this.context.mesh.isClone;
   }
@@ -89,7 +93,10 @@ export class IntegrationRecords {
     return rendezvous(system, this.findCapableNodes(system), this.hash)[0] === this.self;
   }
 
-  /** Leaves out the nodes that have only just started, unless that applies to all of them. */
+  /**
+   * Leaves out the nodes that have only just started (`fresh: 1`), unless that applies to all of
+   * them. They can't tell yet how long a problem has lasted.
+   */
   preferLongRunning(nodes: readonly NodeId[]): readonly NodeId[] {
     const { replica } = this.context;
     const longRunning = nodes.filter((id) => systemsTable.get(replica, id, ONLY)?.fresh !== 1);
@@ -99,8 +106,8 @@ export class IntegrationRecords {
   /** Publishes which systems this node has configured, and which of them it can't reach. */
   publishSystems(systems: Parameters<typeof systemsTable.encode>[0]): void {
     const text = JSON.stringify(systems);
-    if (text === this.published) return;
-    if (systemsTable.set(this.context, ONLY, systems).ok) this.published = text;
+    if (text === this.publishedSystemsJson) return;
+    if (systemsTable.set(this.context, ONLY, systems).ok) this.publishedSystemsJson = text;
   }
 
   /** Deletes all of this node's records. Call this when no integration is configured. */
@@ -110,7 +117,10 @@ export class IntegrationRecords {
     for (const { id } of this.ownClaims()) this.deleteClaim(id);
   }
 
-  /** Returns all nodes' records for one job of a destination. */
+  /**
+   * Returns all nodes' records under a key, which stands for one type of notification to one
+   * destination.
+   */
   announcements(key: string): readonly RecordOfPi[] {
     return [...this.context.replica.origins()].flatMap((state) => {
       const record = announcedTable.valueIn(state, key);
@@ -119,8 +129,8 @@ export class IntegrationRecords {
   }
 
   /**
-   * Stores a record durably. If that fails, as on a full disk, the record is still replicated, so
-   * that the other Pis keep it.
+   * Saves a record to disk immediately. If that fails, as on a full disk, it is written as
+   * "batched", which replicates it without waiting for the disk, so that the other Pis keep it.
    */
   writeAnnouncement(key: string, record: AnnouncementRecord): void {
     const saved = announcedTable.set(this.context, key, record);

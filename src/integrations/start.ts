@@ -52,19 +52,24 @@ export async function startIntegrations(
   }
 
   const integrations = [...chats, ...others];
+  // The announcer sends notifications, and the answerer replies to questions in chats.
   const announcer = new Announcer(context, notifiers);
   const answerer = new Answerer(context, (question) => replyTo(question, context));
 
-  // Tell the other nodes which systems this node can reach, so that they can divide the work.
+  // Tell the other nodes which external systems this node can reach, so that they can divide the
+  // work. Each system is named by an ID that is the same on all nodes.
   const publishSystems = () => {
     const { configured, failing } = announcer.destinations();
     const unreachable = integrations.filter((integration) => integration.isFailing());
+    // Besides its bot's ID, a chat has an ID for the service, which decides which nodes connect.
+    // That one only counts as failing if an attempt to connect has failed, and not on standby.
     const chatIds = (services: readonly ChatService[]) =>
       services.map(({ name }) => records.idOf("chat", name));
-    const refused = chats.filter((chat) => chat.faults?.().length);
+    const failedChats = chats.filter((chat) => chat.faults?.().length);
     records.publishSystems({
       configured: [...new Set([...configured, ...idsOf(integrations), ...chatIds(chats)])],
-      failing: [...new Set([...failing, ...idsOf(unreachable), ...chatIds(refused)])],
+      failing: [...new Set([...failing, ...idsOf(unreachable), ...chatIds(failedChats)])],
+      // The flag 1 says that this node has only just started, so others should announce warnings.
       fresh: announcer.isFresh() ? 1 : undefined,
       outcomes: integrations.flatMap((integration) => findOwnOutcome(integration, context) ?? []),
     });

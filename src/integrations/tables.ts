@@ -1,5 +1,6 @@
-// The tables with which Pis divide the work of the integrations, so that only one Pi does each
-// task. The IDs are hashes, so they reveal neither a question nor a destination's address.
+// The tables with which Pis divide the work of the integrations, so that only one Pi sends each
+// notification or answers each chat question. The IDs are hashes, so they reveal neither a question
+// nor a destination's address.
 //
 // In a field such as `text(1, ID_LENGTH_MAX)`, the first argument is the field's number in the
 // encoded record, and the second is its maximum length or value.
@@ -31,19 +32,26 @@ export const systemsTable = singleWriterTable({
   record: record({
     configured: many(text(1, ID_LENGTH_MAX), SYSTEMS_MAX),
     failing: many(text(2, ID_LENGTH_MAX), SYSTEMS_MAX),
-    /** Set to 1 if the Pi has only just started to track how long problems last. */
+    /**
+     * Set to 1 for the first few minutes after the Pi starts. It doesn't know yet how long problems
+     * have lasted, so other Pis are preferred for sending warnings.
+     */
     fresh: optional(uint(3, 1)),
     outcomes: many(nested(4, outcomeRecord), OUTCOMES_MAX),
   }),
 });
 
 export const RECORD_ID_MAX = 2 ** 32;
-/** With these limits, a record fits into an entry. */
+/** These three limits keep a record of `announcedTable` within the size of a replicated entry. */
 export const REPLACED_MAX = 128;
 export const TOPIC_BYTES_MAX = 240;
 export const TOPICS_BYTES_MAX = 7_000;
 
-/** The topics that were announced to a destination and haven't ended. See `announcements.ts`. */
+/**
+ * The topics, such as alerts, that were announced to a destination and haven't ended. Each record
+ * has a random `id`, and lists the IDs of the older records that it `replaces`. See
+ * `announcements.ts`.
+ */
 export const announcedTable = singleWriterTable({
   name: "announced",
   key: idKey,
@@ -53,8 +61,9 @@ export const announcedTable = singleWriterTable({
     topics: many(text(3, TOPIC_BYTES_MAX), TOPICS_BYTES_MAX / 2),
   }),
   durability: "durable",
-  // Copy the records of a Pi that is removed, or its announcements would all be sent again. Skip
-  // deleted records, and those for which this Pi has a record of its own.
+  // When another Pi is removed, this Pi takes over the records that `kept` returns. Otherwise, the
+  // announcements would all be sent again. Skip deleted records, and those for which this Pi has a
+  // record of its own.
   kept: (replica, self, removed) =>
     removed.flatMap(({ key, value }) =>
       value === undefined || replica.get(self, key)?.entry.value ? [] : { key, value },

@@ -1,4 +1,5 @@
-// Helpers for declaring MCP tools, and for splitting their results into pages of at most 8 kB.
+// Helpers for declaring the tools that AI assistants call through MCP (Model Context Protocol), and
+// for splitting their results into pages of at most 8 kB.
 
 import * as v from "valibot";
 import { utf8 } from "#base/bytes/bytes";
@@ -40,7 +41,8 @@ export const offset = optional(
 
 /**
  * Returns one page of a result as JSON, with the fields of `head` and as many rows from `start`
- * onwards as fit. If rows remain, the field `cut` explains how to get the next page.
+ * onwards as fit. If rows remain, the field `cut` explains how to get the next page. A row that is
+ * too long is replaced with an object whose own `cut` holds the start of the row's JSON.
  */
 export function page(head: object, rows: readonly unknown[], start = 0): string {
   const shown: unknown[] = [];

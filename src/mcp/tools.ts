@@ -1,5 +1,8 @@
-// The tools that AI assistants can call over MCP. Each tool calls the HTTP API, and reduces the
-// response to what a language model needs.
+// The tools that AI assistants can call over MCP, the Model Context Protocol. Each tool calls the
+// HTTP API, and reduces the response to what a language model needs.
+//
+// `page(fields, rows, offset)` formats a result as JSON text, with as many rows as fit. If rows
+// remain, it tells the model how to ask for the next page.
 
 import * as v from "valibot";
 import { groupBy } from "#base/group-by";
@@ -34,6 +37,9 @@ const ORDERS = ["used_h", "bad_air_h", "too_warm_h", "too_cold_h", "energy_kwh"]
 
 const room = v.pipe(v.string(), v.minLength(1), v.description("The key or name of a room."));
 const kind = v.picklist(ROOM_KINDS);
+/**
+ * Any kind that a device can report now. It leaves out the kinds that only exist in the history.
+ */
 const deviceKind = v.picklist(KIND_NAMES.filter((name) => !isHistoryKind(name)));
 const placeFilters = {
   room: v.optional(room),
@@ -67,6 +73,7 @@ export const READING_TOOLS: Readonly<Record<string, Tool>> = {
 
         const calendar = calendars.find(({ room }) => room === document.room);
         if (calendar === undefined) return [row];
+        // If a single room was requested, each of its bookings follows as a row of its own.
         const bookings = input.room === undefined ? [] : calendar.bookings;
         return [{ ...row, calendar: summariseCalendar(calendar) }, ...bookings];
       });
@@ -91,8 +98,15 @@ export const READING_TOOLS: Readonly<Record<string, Tool>> = {
         .filter((reading) => rooms.has(reading.room))
         .map((reading) => {
           const { room, device, sensor, channel } = reading;
-          const ruledOut = !reading.counts_for_room && { counts_for_room: false };
-          return { room, device, name: sensor, channel, value: readingText(reading), ...ruledOut };
+          const notCountedFlag = !reading.counts_for_room && { counts_for_room: false };
+          return {
+            room,
+            device,
+            name: sensor,
+            channel,
+            value: readingText(reading),
+            ...notCountedFlag,
+          };
         });
 
       // The API sorts by age, which would change the order between two pages.

@@ -82,6 +82,8 @@ export function assembleNode(parts: AssemblyOptions): AssembledNode {
   const persistence = new Persistence(store, replica, self, clock, rules.tables);
   const snapshot = loadForMesh(store, identity.mesh);
   persistence.restore(snapshot, parts.entryCodec);
+  // The stored data may still contain private values that have since been erased, and entries of
+  // nodes that have been removed from the mesh.
   replica.dropObsolete();
   replica.applyRemovals();
 
@@ -98,8 +100,12 @@ export function assembleNode(parts: AssemblyOptions): AssembledNode {
     random,
     codec: parts.entryCodec,
     sign: identity.sign,
+    // When the writer has to write a value again, as after a restart, the value's table can convert
+    // or drop it (`carryOver`), and update any age in it (`aged`).
     carryOver: (key, value) => rules.tables.carryOver(key, value),
     aged: (key, value, ageMs) => rules.tables.aged(key, value, ageMs),
+    // An incarnation is one numbered series of this node's writes. Its number is saved before its
+    // first entry exists, so that it can't be reused after a crash.
     reserved: Number(snapshot.meta.incarnation ?? 0),
     reserve: (incarnation) => {
       store.commit({ meta: { incarnation: String(incarnation) } }, "durable");

@@ -1,5 +1,6 @@
-// Schedules a node's outgoing connection attempts, which we call dials. The overlay decides which
-// peers to connect to, and the dialer works through their addresses.
+// Schedules a node's outgoing connection attempts, which we call dials. The overlay (the code that
+// picks this node's neighbours) decides which peers to connect to, and the dialer works through
+// their addresses. The caller reports each result with `onConnected` or `onFailed`.
 
 import { type Address, addressOf, type NodeId, splitAddress } from "#base/id";
 import type { Peer } from "./protocol/overlay/messages.ts";
@@ -31,14 +32,14 @@ export class Dialer {
 
     const attempts = [...this.active.values(), ...this.waiting.map(({ attempt }) => attempt)];
     if (!attempts.some(({ peer }) => peer === id))
-      this.start(first, { peer: id, remainingAddresses });
+      this.enqueue(first, { peer: id, remainingAddresses });
     return true;
   }
 
   /** Dials an address without knowing which node will answer. */
   dialAddress(address: Address): void {
     if (this.active.has(address) || this.waiting.some((dial) => dial.address === address)) return;
-    this.start(address, { peer: undefined, remainingAddresses: [] });
+    this.enqueue(address, { peer: undefined, remainingAddresses: [] });
   }
 
   /**
@@ -52,7 +53,7 @@ export class Dialer {
     if (attempt !== undefined) {
       const [next, ...remainingAddresses] = attempt.remainingAddresses;
       if (next === undefined) unreachable = attempt.peer;
-      else this.start(next, { peer: attempt.peer, remainingAddresses });
+      else this.enqueue(next, { peer: attempt.peer, remainingAddresses });
     }
     this.startWaiting();
     return unreachable;
@@ -68,10 +69,10 @@ export class Dialer {
   }
 
   /**
-   * Queues a dial. A dial to a peer is never dropped, even if its address is busy with another
-   * peer, because the overlay doesn't dial that peer again until it has heard the result.
+   * Queues a dial. If the same address is already being dialled for another peer, this dial waits.
+   * Dropping it would leave the overlay waiting forever for its result.
    */
-  private start(address: Address, attempt: Attempt): void {
+  private enqueue(address: Address, attempt: Attempt): void {
     this.waiting.push({ address, attempt });
     this.startWaiting();
   }

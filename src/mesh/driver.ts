@@ -87,7 +87,10 @@ export class MeshDriver {
   private readonly incarnations: OwnIncarnations;
   private readonly dialer: Dialer;
   private readonly dialBudget = new DialBudget();
-  /** The hello of each connected peer. */
+  /**
+   * The handshake message ("hello") of each connected peer, with its addresses, credential and
+   * protocol version.
+   */
   private readonly hellos = new Map<NodeId, PeerHello>();
   private hasLeftAsRemoved = false;
   /** For each configured address, the monotonic time at which a node last answered there. */
@@ -323,7 +326,10 @@ export class MeshDriver {
     this.tasks.add(spanMs, this.now(), callback);
   }
 
-  /** Handles an address found by discovery. */
+  /**
+   * Handles a "hint", which is discovery's unverified report that a node may be at these addresses.
+   * Any host can forge hints, so `dialBudget` limits how often they are dialled.
+   */
   onHint({ id, addresses }: Hint): void {
     if (this.hasEnded) return;
     if (id !== undefined && this.parts.replica.isRetired(id)) return;
@@ -446,6 +452,7 @@ export class MeshDriver {
     persistence.collectChanges();
     this.scheduleWake();
     this.endTurnSoon();
+    // Empty the caches that only last for one event (see `brieflyPer`).
     forgetBriefResults();
   }
 
@@ -484,7 +491,8 @@ export class MeshDriver {
       case "deliver":
         this.inspect(effect.entries);
 
-        // The tables that may use the reserved quota are those on which revoking access depends.
+        // A revocation, such as the removal of a Pi, is recognised by its table. Only the tables
+        // that revoking access depends on may use the reserved quota.
         this.hasUnsavedRevocation ||= effect.entries.some(({ key }) =>
           this.tables.usesReserve(key),
         );

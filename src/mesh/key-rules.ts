@@ -20,12 +20,12 @@ export interface KeyRules {
 }
 
 /**
- * Extends the replica's dependencies with the tables' rules: which replaced values are erased
- * (`redaction`), and which entries stay valid after their node is removed (`survives`).
+ * Extends the replica's dependencies (its "ports") with the tables' rules: which replaced values
+ * are erased (`redaction`), and which entries stay valid after their node is removed (`survives`).
  */
-export function portsWith(trust: ReplicaPorts, tables: TableSet): ReplicaPorts {
+export function portsWith(ports: ReplicaPorts, tables: TableSet): ReplicaPorts {
   return {
-    ...trust,
+    ...ports,
     redaction: tables.redaction,
     survives: (key) => tables.survives(key),
   };

@@ -16,6 +16,7 @@ import type { Replica } from "./protocol/replica/replica.ts";
 export interface NodeContext {
   readonly self: NodeId;
   readonly mesh: MeshDriver;
+  /** This node's copy of the office's replicated data. */
   readonly replica: Replica;
   readonly clock: Clock;
   readonly timers: Timers;

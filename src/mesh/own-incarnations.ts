@@ -1,7 +1,11 @@
 // Handles the case where a node receives entries under its own ID that it doesn't know. This
 // happens after a power cut or a restored backup, and when two Pis run from copies of the same SD
-// card (clones). An incarnation is one series of writes by one process, as explained in
-// `protocol/replica/incarnation-start.ts`.
+// card (clones).
+//
+// An incarnation is one series of writes by one process. Its first entry has the key
+// `INCARNATION_KEY`, and describes the process (see `protocol/replica/incarnation-start.ts`).
+// `writer.begin` starts a new incarnation with this node's values from all known ones, which is how
+// they are "merged".
 
 import type { NodeId } from "#base/id";
 import type { Log } from "#base/log";
@@ -66,6 +70,8 @@ export class OwnIncarnations {
   /** Handles a received entry with this node's identity. */
   onEntry(entry: Entry): void {
     if (this.hasLeft) return;
+    // The result is "former", "clone", or "none" if this process wrote the entry itself. A clone's
+    // entries are merged like former ones, unless this process yields.
     const writtenBy = this.parts.writer.onForeignEntry(entry);
     if (writtenBy === "clone" && this.onClone(entry)) return;
     if (writtenBy !== "none" && this.state === "normal") this.mergeFormerSoon();
@@ -91,6 +97,7 @@ export class OwnIncarnations {
     if (start === undefined) return false;
 
     if (this.state === "yielding") {
+      // Leave as soon as the other process has begun an incarnation that includes our entries.
       if (this.parts.writer.isMergedInto(start, entry.dot)) this.leave();
       return true;
     }

@@ -1,8 +1,12 @@
 // Saves the in-memory replica to the store, and restores it at startup. SD cards wear out, so most
 // changes are collected and written in batches (write-behind). Durable writes, such as the settings
 // that people change, are saved immediately.
-//
-// Entries are grouped by origin, which is the node that wrote them. To "flush" is to save changes.
+// - Entries are grouped by "origin", which is the node that wrote them.
+// - A "row" holds one entry, and is named after the entry's key and series of writes.
+// - An origin's "coverage" is its version vector, which says which of its writes this node has
+//   seen.
+// - To "flush" is to save changes. A "durable" flush is synced to disk, whereas a power cut can
+//   lose a "batched" one.
 
 import type { NodeId } from "#base/id";
 import { ok, type Result } from "#base/result";
@@ -100,7 +104,7 @@ export class Persistence {
   /**
    * Does a batched `flush`, but skips the origins whose changes can all wait. An origin is saved
    * either completely or not at all, so that the version vector on disk always matches the stored
-   * entries.
+   * entries. If an earlier wipe or flush has failed, this retries it instead, and skips nothing.
    */
   flushUrgent(whose: "own" | "all"): void {
     if (whose === "all" && this.pendingScrub !== undefined) this.erase(this.pendingScrub);
@@ -117,6 +121,7 @@ export class Persistence {
     if (state === undefined) return this.flush("own", "durable");
 
     const row = state.rowNameOf(entry);
+    // The coverage that is saved with the entry must already include it.
     state.markKnown(entry);
     this.ahead.set(row, { entry, heardMs: this.clock.monotonicMs() });
     this.markDirty(this.self, [row]);
@@ -130,7 +135,8 @@ export class Persistence {
 
   /** Writes all changes, and wipes replaced and deleted values from the files. */
   erase(scrub: Scrub): Result<void, StoreFailure> {
-    // "file" is the more thorough wipe, so a pending one is never downgraded.
+    // "log" only empties the write-ahead log, while "file" also rewrites the database. A pending
+    // "file" wipe is therefore never downgraded.
     if (this.pendingScrub !== "file") this.pendingScrub = scrub;
     const flushed = this.flush("all", "durable");
     const done = flushed.ok ? this.store.commit({ scrub: this.pendingScrub }, "durable") : flushed;
@@ -170,9 +176,8 @@ export class Persistence {
 
   private flushOnce(isDue: OriginFilter, durability: Durability): Result<void, StoreFailure> {
     this.collectChanges();
-    // A commit deletes origins last, so an origin that was dropped and has since returned must be
-    // deleted in an earlier commit. The other origins are deleted in the same commit that saves the
-    // copies of their entries, so a power cut can't separate the two steps.
+    // If an origin was dropped and has since returned, its old rows are deleted in a commit of
+    // their own. A commit deletes origins last, so it would otherwise delete the new rows too.
     const returned = [...this.droppedOrigins].filter((origin) => this.replica.state(origin));
     if (returned.length > 0) {
       const forgotten = this.store.commit({ forget: returned }, durability);
@@ -180,6 +185,8 @@ export class Persistence {
       for (const origin of returned) this.droppedOrigins.delete(origin);
     }
 
+    // Some entries of a dropped origin may live on as copies under another origin. One commit both
+    // saves the copies and deletes the origin, so that a power cut can't separate the two steps.
     const forget = [...this.droppedOrigins];
     const changed = [...this.dirty.keys()].filter(isDue);
     const remember = [...this.newPeers.values()];
@@ -205,6 +212,7 @@ export class Persistence {
     if (reopened === this.reopened) return false;
 
     this.reopened = reopened;
+    // Mark the stored rows too, so that those which the replica no longer has are deleted.
     for (const { origin, entries } of this.store.load().origins) {
       if (this.replica.state(origin) === undefined) this.droppedOrigins.add(origin);
       else {

@@ -9,7 +9,11 @@ interface Task {
   dueMs: Millis;
 }
 
-/** How much earlier or later than planned a task can run, as a fraction of its interval. */
+/**
+ * How much earlier or later than planned a task can run, as a fraction of its interval. For
+ * `EARLY`, at most one second of the interval counts. A task that is due in 10 s can therefore run
+ * after 9.8 to 15 s.
+ */
 const EARLY = 1 / 5;
 const LATE = 1 / 2;
 

@@ -1,5 +1,9 @@
-// Derives the types of a device's settings for `/openapi.json`, as a union of all platforms. The
-// settings that platforms share are described only once, which keeps the document small.
+// Derives the types of a device's settings for `/openapi.json`, as a union of all platforms. A
+// platform is a device's driver, such as `bme280`. The settings that platforms share are described
+// only once, which keeps the document small.
+//
+// To "retype" a schema means to give it a more exact type, while keeping its description and
+// examples.
 
 import type { JsonSchema } from "@valibot/to-json-schema";
 import { isSameJson } from "#base/settings/values";

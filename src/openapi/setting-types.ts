@@ -1,4 +1,9 @@
 // Derives the types of the office's settings, its rules and the office file for `/openapi.json`.
+// The office file is the export of all settings, rooms and devices.
+//
+// The API's operations only declare loose types for these. `retype` and `retypeFields` put the
+// precise types in their place, and keep the descriptions. `describePatch` makes all fields
+// optional and nullable, as in a JSON Merge Patch.
 
 import type { JsonSchema } from "@valibot/to-json-schema";
 import { destinationSettings, officeSchema, roomInFile, ruleSettings } from "#config/office-schema";
@@ -25,6 +30,7 @@ export function describeSettings(declared: JsonSchemas): JsonSchemas {
     RoomInFile: roomInFile,
   });
 
+  // In responses, rules and notification destinations are always mapped by their IDs.
   const stored = retypeFields(office, {
     rules: describeMap("RuleSettings"),
     notifications: describeMap("Destination"),
@@ -56,6 +62,7 @@ export function describeSettings(declared: JsonSchemas): JsonSchemas {
     RuleSettings,
 
     Destination,
+    // A patch may contain the fields of any type of destination.
     DestinationPatch: describePatch(mergeAlternatives(Destination)),
 
     OfficeFileDocument: retype(get("OfficeFileDocument"), exported),

@@ -16,6 +16,7 @@ import { removalIn } from "./members/tables.ts";
 const BOOT_BYTES = 8;
 
 export interface OpenedTrust {
+  /** The office's ID, and the checks of whether a Pi is a member. */
   readonly mesh: Mesh;
   readonly identity: ProcessIdentity;
   /** The rules by which the replica accepts entries. */
@@ -26,6 +27,7 @@ export interface OpenedTrust {
 
 /** Creates this node's identity in its mesh, and the rules that decide whom it trusts. */
 export function openTrust(signer: Signer, membership: Membership): OpenedTrust {
+  // `key` holds the functions that hash data and verify signatures for this office.
   const key = officeKey(membership.mesh);
   const mesh = new Mesh(key);
   const bytesToSign = entryBytesIn(mesh.id);
@@ -35,6 +37,7 @@ export function openTrust(signer: Signer, membership: Membership): OpenedTrust {
     identity: {
       self: signer.id,
       mesh: mesh.id,
+      // A random ID for this run, from which peers can tell that the node has restarted.
       boot: toHex(randomBytes(BOOT_BYTES)),
       credential: membership.credential,
       machine: machineId(),
@@ -45,6 +48,7 @@ export function openTrust(signer: Signer, membership: Membership): OpenedTrust {
       verify: (entry) => key.verify(entry.origin, bytesToSign(entry.body), entry.signature),
       // A Pi always accepts its own entries. If it is no longer a member, the others tell it so.
       admit: (origin, credential) => origin === signer.id || mesh.admits(origin, credential),
+      // Recognises the entries that record the removal of a Pi.
       removalIn,
     },
   };

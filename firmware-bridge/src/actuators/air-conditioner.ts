@@ -40,7 +40,7 @@ const ACTIONS = {
 };
 /**
  * The smallest gap between the heating and cooling setpoints, in °C. A thermostat may reject a
- * narrower range. This value is the widest dead band that Zigbee allows.
+ * narrower one. This is the largest gap that a Zigbee thermostat can demand.
  */
 const RANGE_MIN = 2.5;
 /** If a unit stays at a whole degree for this many commands, we stop sending it fractions. */
@@ -74,7 +74,10 @@ export interface ClimateLink {
   close(): void;
 }
 
-/** Creates the driver. The unit only heats if it has a heating mode and `may_heat` is set. */
+/**
+ * Creates the driver, which has the same interface as that of a radiator valve. The unit only heats
+ * if it has a heating mode and `may_heat` is set.
+ */
 export function airConditioner(
   { may_heat }: { readonly may_heat?: boolean },
   link: ClimateLink,
@@ -82,8 +85,9 @@ export function airConditioner(
   const jobsOf = ({ modes }: ClimateEntity): readonly ClimateJob[] =>
     may_heat && modes.includes("heat") ? JOBS : ["cooling"];
 
-  // Many boards advertise finer steps than their unit accepts. Unless we notice that and switch to
-  // whole degrees, the command is repeated forever, and the unit beeps each time.
+  // Many adapter boards advertise finer steps than their unit accepts. If we ask for 22.5 °C and
+  // the unit reports 22, the command would be repeated forever, and the unit beeps each time. So we
+  // count such commands, and then switch to whole degrees.
   let roundedCommandCount = 0;
   const reach = async (): Promise<ClimateEntity> => {
     const entity = await link.reach();
@@ -118,7 +122,10 @@ function activeSetpoint({ mode, setpoints }: ClimateEntity): number | undefined 
   return job && reportedSetpoint(setpoints[job]);
 }
 
-/** Whether the unit appears to have rounded the requested setpoint to a whole degree. */
+/**
+ * Whether we are asking for a fraction while the unit's setpoint is within a degree of it. If that
+ * keeps happening, the unit is rounding our commands.
+ */
 function isRounded(entity: ClimateEntity, degC: number): boolean {
   return degC % 1 !== 0 && Math.abs(Number(activeSetpoint(entity)) - degC) < 1;
 }
@@ -165,7 +172,8 @@ function buildCommand(entity: ClimateEntity, job: ClimateJob, wanted: number): U
     return { ...modeChange, setpoints: [] };
 
   // If the other job's setpoint would be too close, move it out of the way first. The heating
-  // setpoint moves down, and the cooling setpoint moves up.
+  // setpoint moves down, and the cooling setpoint moves up. `allowedSetpoint` converts °C to a
+  // value that the device accepts, in its own temperature unit.
   const requested = [job, allowedSetpoint(scale, degC)] as const;
   const otherJob = job === "cooling" ? "heating" : "cooling";
   const direction = job === "cooling" ? -1 : 1;

@@ -1,6 +1,7 @@
-// The catalogue of actuator platforms. Each entry declares a platform's settings and loads its
-// driver on demand. This file also defines the settings and default safety limits that all
-// actuators share. See `driver.ts` for the interface that a driver implements.
+// The catalogue of actuator platforms. A platform is one way to control a device, such as `relay`
+// or `shelly`. Each entry declares a platform's settings and loads its driver on demand. This file
+// also defines the settings and default safety limits that all actuators share. See `driver.ts` for
+// the interface that a driver implements.
 
 import * as v from "valibot";
 import { ACTUATOR_KINDS, type ActuatorKind } from "#base/readings/actuator";
@@ -144,12 +145,24 @@ export interface ActuatorPlatform {
   /** One sentence that says which devices the platform is for. It appears in the manual. */
   readonly description: string;
   readonly settings: v.ObjectEntries;
-  /** The fail-safe for when all Pis fail. People are warned about a heater that would stay on. */
+  /**
+   * The mechanism that takes over when all Pis fail. People are warned about a heater that would
+   * stay on.
+   * - "wiring": the device falls to its safe state when its Pi stops.
+   * - "timer": the Pis keep renewing a timer in the device. An "off-timer" can only switch off.
+   * - "command-timer": the user's own commands can set such a timer. `on` and `off` name the
+   *   settings that hold these commands.
+   * - "thermostat": the device keeps its last setpoint, using its own thermometer.
+   */
   readonly failSafe: FailSafe;
   /** Product names that people might enter as the platform. The error then suggests this one. */
   readonly products?: readonly string[];
   /** Set if any Pi can reach the device, which allows a failover when its own Pi goes offline. */
   readonly isInNetwork?: true;
+  /**
+   * Set if the Pis can discover such devices. It lists the settings that identify a discovered
+   * device, and derives the device's id from them.
+   */
   readonly discoverable?: DiscoveryRules;
   /** Loads and creates the driver, without contacting the device. */
   create(config: CommonActuator, deps: ActuatorDeps): Promise<ActuatorDriver | ValveDriver>;

@@ -42,6 +42,7 @@ export async function askDevice(
     headers: { ...headers, Connection: "close" },
     ...(body === undefined ? {} : { body }),
     timeoutMs: TIMEOUT_MS,
+    // Bypass any HTTP proxy, because it couldn't reach a device on the local network.
     route: "direct",
   }).catch((error) => {
     const reason = reasonOf(error);
@@ -67,6 +68,7 @@ export function parseJsonReply<T>(
     throw new TooLong(diagnose("http-too-long", { host }));
   }
 
+  // After an error status, the empty text fails to parse, and the status is reported below.
   const text = reply.status === 200 ? reply.body : "";
   const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), schema), text, { abortEarly: true });
   if (parsed.success) return parsed.output;

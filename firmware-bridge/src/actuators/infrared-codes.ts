@@ -8,8 +8,8 @@ import { mappingOf } from "#base/settings/values";
 const USE_ESPHOME = "For an air conditioner with such long codes, use an ESPHome board";
 
 /**
- * A receiver stretches or shortens a pulse by up to this fraction. A different bit doubles the
- * length, so it can't be confused with that error.
+ * A receiver stretches or shortens a pulse by up to this fraction. The lengths for a 0 bit and a 1
+ * bit differ by a factor of two, so this tolerance can't confuse them.
  */
 const TOLERANCE = 0.25;
 /** A space of this many microseconds ends a frame. Frames repeat while a button is held. */

@@ -13,11 +13,13 @@ interface InfraredConfig {
   /** A scancode such as `nec:0x40bf`, or pulses and spaces in microseconds: `+9000 -4500 +560`. */
   readonly on_code: string;
   readonly off_code: string;
+  /** The transmitter's path, such as `/dev/lirc0`. By default, the first transmitter is used. */
   readonly device?: string;
 }
 
 /** This driver has no `read` method, because a device never confirms that it received a code. */
 export class InfraredActuator implements ActuatorDriver {
+  /** The device doesn't return to a safe state by itself when commands stop arriving. */
   readonly hasTimer = false;
 
   constructor(private readonly config: InfraredConfig) {}
@@ -26,7 +28,9 @@ export class InfraredActuator implements ActuatorDriver {
     const code = state === "on" ? this.config.on_code : this.config.off_code;
     const device = this.config.device ?? (await findTransmitter());
 
-    // The kernel expects alternating pulses and spaces that end with a pulse. It sends at 38 kHz.
+    // Recorded pulses go straight to the kernel, which expects alternating pulses and spaces that
+    // end with a pulse, and sends them at 38 kHz. For a scancode, `lengths` is unused, and `ir-ctl`
+    // does the encoding.
     const lengths = Uint32Array.from(parseRecording(code));
     if (code.startsWith("+"))
       await writeFile(device, lengths, { flag: "r+" }).catch(explainFailure(device));
@@ -47,8 +51,8 @@ async function findTransmitter(): Promise<string> {
     if (/can send/.test(await irCtl(device, "--features"))) return device;
   }
 
-  // The message doesn't suggest the `gpio-ir-tx` overlay. That overlay works, but a busy Pi
-  // distorts its pulses (raspberrypi/linux#3792).
+  // The message says how to enable a transmitter. It deliberately doesn't suggest the Pi's
+  // `gpio-ir-tx` driver, whose pulses are distorted on a busy Pi (raspberrypi/linux#3792).
   throw new DiagnosisError(diagnose("infrared-no-sender"));
 }
 

@@ -60,8 +60,9 @@ export class MqttActuator implements ActuatorDriver {
 
   async switch(state: Switched, forMs: Millis): Promise<void> {
     const { topic, on_text, off_text } = this.config;
-    // Reports can be lost, and the device may be gone. Only keep the last report if it matches the
-    // new state, and if it arrived after the previous command.
+    // Only keep the last report if it matches the new state, and if it arrived after the previous
+    // command. So when we repeat "on", one lost report changes nothing, but a device that is gone
+    // doesn't appear to confirm "on" forever.
     if (this.reported !== state || !this.hasReportedSinceCommand) this.reported = undefined;
     this.hasReportedSinceCommand = false;
 

@@ -1,4 +1,5 @@
-// Converts between our setpoints in °C and those that a valve or air conditioner accepts.
+// Converts between our setpoints (target temperatures) in °C and those that a valve or air
+// conditioner accepts.
 
 import { convertUnit } from "#base/readings/convert-unit";
 import { rounded } from "../sensors/filters/filter-stages.ts";

@@ -16,7 +16,10 @@ const BUSY_MS = 2.1 * SECOND_MS;
 const NONCE_BYTES = 8;
 
 const model = v.fallback(v.optional(v.pipe(v.string(), v.regex(/^[\w -]{1,20}$/))), undefined);
-/** The response to `/shelly`, which needs no login. Gen1 omits `gen`, and has `type` for `app`. */
+/**
+ * The response to `/shelly`, which needs no login. Gen1 omits `gen`, and names its model in `type`
+ * instead of `app`.
+ */
 const identitySchema = v.looseObject({
   mac: reportedMac,
   gen: v.fallback(v.optional(v.number()), undefined),
@@ -25,6 +28,10 @@ const identitySchema = v.looseObject({
 });
 
 export class ShellyClient {
+  /**
+   * Finds the device's current IP address from its MAC address. Its `loginRefused` throws a "wrong
+   * password" fault, and suspends all contact for a minute.
+   */
   readonly finder: PlugFinder;
   private login: DigestLogin | undefined;
 

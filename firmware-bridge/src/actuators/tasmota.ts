@@ -1,7 +1,8 @@
 // The driver for plugs that run the Tasmota firmware. It sends Tasmota's documented commands over
 // HTTP.
 //
-// The fail-safe timer is Tasmota's `PulseTime` setting, which also applies after a restart and
+// While the plug is on, the Pis keep renewing a timer in it, so that it switches itself off if they
+// all fail. This timer is Tasmota's `PulseTime` setting, which also applies after a restart and
 // after someone presses the button. Renewing the timer causes little wear, because the plug only
 // writes to its flash memory when the value changes, as it does near the end of the maximum run
 // time.
@@ -66,7 +67,7 @@ export class TasmotaActuator implements ActuatorDriver {
   }
 
   async read(): Promise<ActuatorStatus> {
-    const { isTimerInverted: _, ...status } = await this.identify();
+    const { isTimerInverted: _, ...status } = await this.findAndReadPlug();
     if (status.state === "off") return { ...status, tripped: await this.detectOverload() };
 
     this.loadW = status.powerW ?? 0;
@@ -78,7 +79,7 @@ export class TasmotaActuator implements ActuatorDriver {
   }
 
   async switch(state: Switched, forMs: Millis): Promise<void> {
-    const { isTimerInverted } = await this.identify();
+    const { isTimerInverted } = await this.findAndReadPlug();
     const sendPowerCommand = () =>
       this.command(`Power${this.config.channel + 1} ${state}`, v.unknown());
     if (state === "off") {
@@ -88,7 +89,8 @@ export class TasmotaActuator implements ActuatorDriver {
 
     if (this.hasTimer) {
       if (isTimerInverted) throw new DiagnosisError(diagnose("plug-timer-inverted"));
-      // Set the timer before switching on, so that the plug is never on without a timer.
+      // Set the timer before switching on, so that the plug is never on without a timer. After
+      // switching off, set it for the next time that someone presses the button.
       const pulse = toPulseTime(wholeSeconds(state === "on" ? forMs : BUTTON_RUN_MS));
       const { Set: confirmedPulse } = (await this.pulseTime(` ${pulse}`)) ?? {};
       if (confirmedPulse !== pulse) throw new DiagnosisError(diagnose("plug-no-timer"));
@@ -99,15 +101,16 @@ export class TasmotaActuator implements ActuatorDriver {
 
   async close(): Promise<void> {}
 
+  /** Turns our timer off when the plug is removed from Watercooler. */
   async release(): Promise<void> {
-    await this.identify();
+    await this.findAndReadPlug();
     if (this.hasTimer) await this.pulseTime(" 0");
   }
 
   /**
    * Finds the plug and returns its state, which arrives in the same response as its MAC address.
    */
-  private identify() {
+  private findAndReadPlug() {
     const { channel } = this.config;
     return this.finder.find(async (address) => {
       let reply = await this.ask(address, { cmnd: "Status 0" });
@@ -135,7 +138,8 @@ export class TasmotaActuator implements ActuatorDriver {
 
       const { Power, Total } = StatusSNS?.ENERGY ?? {};
       const watts = [Power].flat()[channel];
-      // Ignore a total that several meters share, because it doesn't belong to a single relay.
+      // A device can report each relay's power in an array, but only one energy total for them all.
+      // Ignore such a total, because it doesn't belong to this relay.
       const hasOwnTotal = Array.isArray(Power) === Array.isArray(Total);
       const total = hasOwnTotal ? [Total].flat()[channel] : undefined;
 

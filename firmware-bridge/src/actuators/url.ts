@@ -15,6 +15,7 @@ interface UrlActuatorConfig {
   readonly password?: string;
   /** Text that every response must contain. Otherwise, the request counts as failed. */
   readonly expect?: string;
+  /** The state that the device should be in when no Pi controls it. */
   readonly safe: Switched;
 }
 
@@ -24,10 +25,12 @@ export class UrlActuator implements ActuatorDriver {
   constructor(private readonly config: UrlActuatorConfig) {
     const { safe, on_url, off_url } = config;
 
-    // The device has a timer if the URL that leaves the safe state contains `{seconds}`.
+    // A URL such as `/on?timer={seconds}` makes the device switch back by itself. That only counts
+    // as a timer if it returns the device to its safe state, so check the URL for the other state.
     this.hasTimer = hasSeconds(safe === "off" ? on_url : off_url);
   }
 
+  /** Requests the URL for a state. `forMs` fills in its `{seconds}` placeholder, if it has one. */
   async switch(state: Switched, forMs: Millis): Promise<void> {
     const { on_url, off_url, password } = this.config;
     const url = withPassword(withSeconds(state === "on" ? on_url : off_url, forMs), password);

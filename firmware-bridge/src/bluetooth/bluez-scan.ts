@@ -42,6 +42,7 @@ const DISCOVERY_FILTER = [
   ["DuplicateData", ["b", true]],
 ];
 
+// `variants` converts a D-Bus dictionary into a plain object.
 const interfacesSchema = v.array(v.tuple([v.string(), variants]));
 const objectsSchema = v.array(v.tuple([v.string(), interfacesSchema]));
 const dataSchema = v.optional(v.pipe(variants, v.record(v.string(), v.instance(Uint8Array))));
@@ -68,7 +69,7 @@ export class BluezScan {
   /** The D-Bus path of the adapter that `check` has chosen. */
   adapter = "";
   /** Resolves the promise that `start` is waiting for. */
-  private activate = () => {};
+  private resolveActivated = () => {};
 
   constructor(
     busPath: string,
@@ -80,6 +81,7 @@ export class BluezScan {
 
   /** Chooses an adapter. Rejects if none can scan. */
   async check(): Promise<void> {
+    // Ask the bus itself (`DAEMON`) to tell us when BlueZ exits.
     await this.bus.subscribe(`sender='${DAEMON}',member='NameOwnerChanged',arg0='${BLUEZ}'`);
     const { sender, body } = await this.call("/", OBJECTS, "GetManagedObjects");
     this.bluezBusName = sender;
@@ -105,7 +107,7 @@ export class BluezScan {
     await this.call(this.adapter, ADAPTER, "SetDiscoveryFilter", filter);
 
     const activated = new Promise<void>((resolve) => {
-      this.activate = resolve;
+      this.resolveActivated = resolve;
     });
     const root = { signature: "o", body: [OWN_PATH] };
     await this.call(this.adapter, MONITORS, "RegisterMonitor", root);
@@ -144,7 +146,7 @@ export class BluezScan {
     // The arguments of `PropertiesChanged` are an interface and its changed properties. The first
     // argument of `DeviceFound` and `InterfacesRemoved` is an object's path.
     if (member === "GetManagedObjects") this.bus.reply(message, describeMonitors());
-    else if (member === "Activate") this.activate();
+    else if (member === "Activate") this.resolveActivated();
     else if (member === "DeviceFound") this.onPacket(String(firstArgument));
     else if (member === "PropertiesChanged" && firstArgument === DEVICE)
       this.onChange(path, secondArgument);
@@ -194,10 +196,13 @@ export class BluezScan {
     const isNew = (["ServiceData", "ManufacturerData"] as const).some(
       (name) => output[name] && !isDeepStrictEqual(output[name], known[name]),
     );
+    // New data gets a new object, which isn't in `delivered` yet. Other changes, such as the signal
+    // strength, update the existing object, so that they don't count as a new packet.
     if (isNew) this.deliver(path, { ...known, ...output });
     else Object.assign(known, output);
   }
 
+  /** Marks a sender as the most recently heard, and passes its data on unless it is a repeat. */
   private deliver(path: string, sender: DeviceProperties): void {
     setNewest(this.senders, path, sender, SENDERS_MAX);
     if (this.delivered.has(sender) || sender.Address === undefined) return;
@@ -227,6 +232,7 @@ function describeMonitors(): BusMessage {
 }
 
 function toAdvertisement(sender: DeviceProperties): Advertisement {
+  // The keys are service UUIDs or manufacturer IDs. UUIDs without a 16-bit form are dropped.
   const byNumber = (data: Record<string, Uint8Array> = {}) => {
     const numberOf = (key: string) => Number(key.replace(SHORT_UUID, "0x$1"));
     const pairs = Object.entries(data).map(([key, bytes]) => [numberOf(key), bytes] as const);

@@ -1,5 +1,8 @@
 // The Bluetooth radio of a real Pi. It keeps a `BluezScan` running for as long as there are
-// listeners, and restarts the scan if it fails or stops receiving packets.
+// listeners, and recovers in three ways:
+// - A scan that fails or ends is retried after five seconds.
+// - A scan that receives nothing for five minutes is replaced by a new one.
+// - If the new scan is silent too, and sensors were heard before, the adapter is turned off and on.
 //
 // A scan normally only listens. During an "active window", it also asks the senders for more data.
 
@@ -48,7 +51,7 @@ export class BluezRadio implements Radio {
   /** The D-Bus path of an adapter that has to be turned off and on before the next scan. */
   private adapterToReset: string | undefined;
   /** Cancels the next retry or the next check for silence. */
-  private cancel = () => {};
+  private cancelTimer = () => {};
 
   constructor(
     private readonly timers: Timers,
@@ -62,6 +65,7 @@ export class BluezRadio implements Radio {
 
   listen(listener: RadioListener): () => void {
     this.listeners.add(listener);
+    // Let the next packet of each sender through even if it is unchanged, for the new listener.
     this.scan?.allowRepeats();
     if (this.problem !== undefined) listener.fail(this.problem);
     if (this.listeners.size === 1) void this.start();
@@ -111,6 +115,7 @@ export class BluezRadio implements Radio {
     if (this.activeWindowMs !== undefined) this.scanActively(this.activeWindowMs);
 
     await scan.bus.ended;
+    // If we ended the scan ourselves, it is no longer the current one, and needs no retry.
     if (this.scan === scan) this.retry();
   }
 
@@ -120,7 +125,8 @@ export class BluezRadio implements Radio {
     if (adapter !== undefined) await this.reset(adapter);
 
     const scan = await this.open((opened) => opened.start());
-    // We turned the adapter off ourselves, so the next attempt has to try to turn it on again.
+    // If the adapter is still off after our reset, keep `adapterToReset`, so that the next attempt
+    // tries to turn it on again.
     const isStillOff = adapter !== undefined && isProblem(scan) && scan.code === "bluetooth-off";
     if (isStillOff) return diagnose("bluetooth-hangs");
 
@@ -157,7 +163,7 @@ export class BluezRadio implements Radio {
   }
 
   private watchForSilence(): void {
-    this.cancel = this.timers.set(REPEAT_MS, () => {
+    this.cancelTimer = this.timers.set(REPEAT_MS, () => {
       this.scan?.allowRepeats();
       if (++this.silentRepeats < SILENT_REPEATS_MAX) return this.watchForSilence();
 
@@ -172,14 +178,14 @@ export class BluezRadio implements Radio {
   private retry(problem?: CodedDiagnosis): void {
     this.endScan();
     if (this.listeners.size === 0) return;
-    this.cancel = this.timers.set(RETRY_MS, () => void this.start());
+    this.cancelTimer = this.timers.set(RETRY_MS, () => void this.start());
     if (problem === undefined || problem.text === this.problem?.text) return;
     this.problem = problem;
     for (const listener of [...this.listeners]) listener.fail(problem);
   }
 
   private endScan(): void {
-    for (const cancel of [this.cancel, ...this.activeWindows]) cancel();
+    for (const cancel of [this.cancelTimer, ...this.activeWindows]) cancel();
     this.activeWindows.clear();
     this.scan?.bus.close();
     this.scan = undefined;

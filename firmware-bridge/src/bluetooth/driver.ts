@@ -29,7 +29,8 @@ const RESTART_COUNTER_MAX = 100;
 /** A low counter only indicates a restart after this much silence. Otherwise, it is a replay. */
 const RESTART_MS_MIN = 45 * SECOND_MS;
 /**
- * Some devices restart at a random count. A replayed packet this far behind would be months old.
+ * Some devices restart at a random count. A counter that is this far behind is treated as a restart
+ * too, because a replayed packet would have to be months old.
  */
 const REPLAY_DISTANCE_MAX = 1_000_000;
 
@@ -90,7 +91,12 @@ export function bluetoothDriver(config: BluetoothConfig, deps: PlatformDeps): Wi
     });
   }
 
-  /** Anyone can send an invalid or replayed packet, which must not disturb a device with a key. */
+  /**
+   * Whether to ignore a packet for a device with a key, because it is invalid or replayed. Anyone
+   * can send such packets, so they must not cause a fault while genuine ones are arriving. Before
+   * the first genuine packet, and once the device is silent, nothing is ignored, so that a wrong
+   * key is reported.
+   */
   function isForged({ problem, counter = 0 }: Decoded): boolean {
     if (key === undefined || lastAccepted === undefined) return false;
     const quietMs = deps.clock.monotonicMs() - lastAccepted.heardMs;
@@ -109,7 +115,9 @@ export function bluetoothDriver(config: BluetoothConfig, deps: PlatformDeps): Wi
     if (isForged(decoded)) return;
     if (problem !== undefined) return reception.fail(FAULTS[problem]);
 
-    // Between active scans, BlueZ adds the last scan response to each packet, however old it is.
+    // Some sensors only send their values in a "scan response", when an active scan asks for it.
+    // Between those scans, Linux's Bluetooth service (BlueZ) adds the last response to each packet,
+    // however old it is. We then only trust values that differ from the previous packet's.
     const mayBeOld = needsScanResponse && isDeepStrictEqual(values, previousValues ?? values);
     previousValues = values;
     if (mayBeOld && !scanner.isActive) return;

@@ -32,6 +32,7 @@ interface Sender {
 
 /** Receives the decoded packets from one address. */
 interface Follower {
+  /** The key for decrypting the sensor's packets, if they are encrypted. */
   readonly key: Uint8Array | undefined;
   hear(decoded: Decoded, signal: number | undefined): void;
   fail(problem: Diagnosis): void;
@@ -50,13 +51,16 @@ export function scannerOf(radio: Radio, deps: SensorDeps): Scanner {
 export class Scanner {
   /** The sensors that have been heard, by address. */
   readonly senders = new Map<string, Sender>();
-  /** The addresses of the office's devices. These senders are never dropped. */
+  /**
+   * The addresses of the devices that were added to the office. These senders are never dropped.
+   */
   adopted: ReadonlySet<string> = new Set();
   /** Advice for the user while the radio isn't working. */
   problem: Diagnosis | undefined;
   private readonly followers = new Map<string, Follower>();
   private activeEndsMs: Millis = Number.NEGATIVE_INFINITY;
-  private cancelScan: (() => void) | undefined;
+  /** Cancels the timer that ends the scan. It is only set while a scan is running. */
+  private cancelScanTimer: (() => void) | undefined;
   private stopRadio: (() => void) | undefined;
 
   constructor(
@@ -64,7 +68,10 @@ export class Scanner {
     private readonly deps: SensorDeps,
   ) {}
 
-  /** Whether the radio asks for scan responses now. */
+  /**
+   * Whether an active scan is running, in which the radio asks senders for data instead of only
+   * listening.
+   */
   get isActive(): boolean {
     return this.deps.clock.monotonicMs() < this.activeEndsMs;
   }
@@ -89,8 +96,8 @@ export class Scanner {
 
   /** Listens for long enough to hear every sensor in range that sends regularly. */
   scan(how: "passively" | "actively"): void {
-    this.cancelScan?.();
-    this.cancelScan = this.deps.timers.set(REPEAT_MS, () => this.endScan());
+    this.cancelScanTimer?.();
+    this.cancelScanTimer = this.deps.timers.set(REPEAT_MS, () => this.endScan());
     this.switchRadio();
     if (how === "passively") return;
 
@@ -99,8 +106,8 @@ export class Scanner {
   }
 
   endScan(): void {
-    this.cancelScan?.();
-    this.cancelScan = undefined;
+    this.cancelScanTimer?.();
+    this.cancelScanTimer = undefined;
     this.switchRadio();
   }
 
@@ -121,7 +128,7 @@ export class Scanner {
 
   /** Starts or stops listening, depending on whether the radio is needed. */
   private switchRadio(): void {
-    if (this.followers.size === 0 && this.cancelScan === undefined) {
+    if (this.followers.size === 0 && this.cancelScanTimer === undefined) {
       this.stopRadio?.();
       this.stopRadio = this.problem = undefined;
       return;
@@ -151,7 +158,8 @@ export class Scanner {
     const heardMs = this.deps.clock.monotonicMs();
     const signal = known?.signal ?? new SteadySignal();
     signal.add(packet.signal, heardMs);
-    // Some senders alternate between measurements and the battery level, so keep the last values.
+    // Some senders alternate between measurements and the battery level. If this packet has no
+    // measurements, keep those of the previous one.
     const { values } = decoded.values.length > 0 ? decoded : (known?.decoded ?? decoded);
     this.senders.set(address, { packet, decoded: { ...decoded, values }, heardMs, signal });
   }

@@ -27,9 +27,11 @@ declare module "@homebridge/dbus-native" {
   ): BusConnection & { message(message: BusMessage): void };
 }
 
+// The message types from the D-Bus specification.
 const CALL = 1;
 const REPLY = 2;
 const ERROR = 3;
+/** The name of the bus itself, which handles calls such as `Hello` and `AddMatch`. */
 export const DAEMON = "org.freedesktop.DBus";
 
 /**
@@ -57,8 +59,8 @@ export class SystemBus {
   constructor(path: string) {
     const stream = connect(path);
 
-    // The package throws on unknown data types, which any local user can send us. Catch those
-    // errors, and close the connection instead of crashing.
+    // The package throws on unknown data types, which any local user can send us. It does so inside
+    // its listeners on the stream, so we wrap `emit` to close the connection instead of crashing.
     const emit = stream.emit.bind(stream);
     stream.emit = (event: string, ...values: unknown[]) => {
       try {

@@ -19,12 +19,14 @@ import type { SensorFiles } from "./sysfs/port.ts";
 export interface Hardware {
   /** Returns the bus `/dev/i2c-NUMBER`. The same number always returns the same object. */
   i2c(number: number): I2cBus;
+  /** Opens a GPIO pin as an input. */
   readonly openLine: OpenLine;
-  /** The default opens this machine's own pins. */
+  /** Opens a GPIO pin as an output. The default opens this machine's own pins. */
   readonly openOutputLine?: OpenOutputLine;
   /** Whether the I2C buses and GPIO pins are emulated. */
   readonly isEmulated?: true;
   readonly files: SensorFiles;
+  /** The air pressure, which barometers write and CO₂ sensors read. */
   readonly air?: Air;
   readonly bluetooth?: Radio;
   /** The default is this machine's own networks. */
@@ -40,6 +42,8 @@ export function isOnEmulatedBoard(config: object, hardware: Hardware | undefined
 
 /** Returns this machine's hardware. Buses and native modules are only opened on first use. */
 export function createHardware(timers: Timers): Hardware {
+  // All buses and files share one limit on concurrent calls, so that hanging sensors can't use up
+  // Node's worker threads.
   const budget = new BlockingBudget();
   const buses = new Map<number, I2cBus>();
   const files = new LinuxFiles({ timers, budget });

@@ -110,6 +110,7 @@ export class EmulatedBme280 implements EmulatedChip {
 
   /** Fills the data registers (5.4.7 to 5.4.9). */
   private store({ pressure, temperature, humidity }: RawValues): void {
+    // Each 20-bit value fills three registers. A `Uint8Array` keeps only each number's lowest byte.
     const wide = [pressure, temperature].flatMap((value) => [value >> 12, value >> 4, value << 4]);
     this.registers.set([...wide, humidity >> 8, humidity], REGISTER.pressMsb);
   }
@@ -135,6 +136,7 @@ function digitise(air: EmulatedAir): RawValues {
   const fine = fineTemperatureOf(temperature);
   return {
     temperature,
+    // This comparison is reversed, because a higher raw value means a lower pressure.
     pressure: findRaw(20, (raw) => pascalsOf(raw, fine) >= air.pressure * 100),
     humidity: findRaw(16, (raw) => humidityOf(raw, fine) <= air.humidity),
   };

@@ -23,7 +23,7 @@ const MODELS = {
   sen66: EmulatedSen.bind(null, "SEN66"),
 };
 
-/** The only file that the scan can find is the one for the bus. */
+/** A fake file system for the sensor scan. It only contains `/dev/i2c-1`. */
 const FILES: SensorFiles = {
   list: async (folder) => (folder === "/dev" ? ["i2c-1"] : []),
   resolve: async (path) => path,
@@ -46,6 +46,8 @@ export class EmulatedBoard {
     openLine: (request, events) => this.pins.openInput(request, events),
     openOutputLine: (request) => this.pins.openOutput(request),
     files: FILES,
+    // Barometer drivers leave the pressure here for CO2 drivers. This is unrelated to `state.air`,
+    // which is the air that the emulated chips measure.
     air: {},
   };
 
@@ -53,6 +55,7 @@ export class EmulatedBoard {
     state: BoardState,
     private readonly clock: Pick<Clock, "monotonicMs">,
   ) {
+    // Start without chips, so that `update` plugs them all in.
     this.state = { ...state, chips: [] };
     this.update(state);
   }

@@ -27,6 +27,7 @@ export class EmulatedPins {
 
   /** Opens an output, which has nothing connected to it. */
   async openOutput({ pin }: OutputLineRequest): Promise<OutputLine> {
+    // Opening the pin as an input marks it as in use.
     const { close } = await this.openInput({ pin }, { level: () => {}, closed: () => {} });
     return { set: async () => {}, close };
   }

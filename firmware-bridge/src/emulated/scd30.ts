@@ -1,4 +1,7 @@
-// A model of the Sensirion SCD30's commands, from its interface description.
+// Emulates the Sensirion SCD30, a CO₂ sensor on the I2C bus, following its interface description. A
+// driver writes a 16-bit command, and then reads the response. `refuse` throws the error of a
+// transfer that the chip doesn't acknowledge, and so does `checkWord` if an argument's checksum is
+// wrong.
 
 import type { Clock, Millis } from "#base/time/time";
 import type { EmulatedAir } from "./description.ts";
@@ -31,9 +34,10 @@ export class EmulatedScd30 implements EmulatedChip {
     [COMMAND.selfCalibration, 0],
     [COMMAND.temperatureOffset, 0],
   ]);
+  /** When the next measurement is ready, or Infinity while the chip isn't measuring. */
   private readyMs: Millis = Infinity;
-  private commandMs: Millis = 0;
-  private stretchedMs: Millis;
+  private lastCommandAtMs: Millis = 0;
+  private lastLongStretchAtMs: Millis;
   private hasMeasured = false;
   private response: number[] = [];
 
@@ -41,19 +45,19 @@ export class EmulatedScd30 implements EmulatedChip {
     private readonly air: () => EmulatedAir,
     private readonly clock: Pick<Clock, "monotonicMs">,
   ) {
-    this.stretchedMs = clock.monotonicMs();
+    this.lastLongStretchAtMs = clock.monotonicMs();
   }
 
   read(length: number): Uint8Array {
-    if (this.clock.monotonicMs() - this.commandMs < RESPONSE_MS) refuse();
+    if (this.clock.monotonicMs() - this.lastCommandAtMs < RESPONSE_MS) refuse();
 
     return encodeResponse(this.response.splice(0), length);
   }
 
   write([high = 0, low = 0, ...argument]: Uint8Array): void {
-    this.commandMs = this.clock.monotonicMs();
-    if (this.commandMs - this.stretchedMs >= LONG_STRETCH_EVERY_MS) {
-      this.stretchedMs = this.commandMs;
+    this.lastCommandAtMs = this.clock.monotonicMs();
+    if (this.lastCommandAtMs - this.lastLongStretchAtMs >= LONG_STRETCH_EVERY_MS) {
+      this.lastLongStretchAtMs = this.lastCommandAtMs;
       throw new Error("ETIMEDOUT");
     }
 
@@ -70,13 +74,14 @@ export class EmulatedScd30 implements EmulatedChip {
         this.readyMs = Infinity;
         return [];
       case COMMAND.getDataReady:
-        return [Number(this.commandMs >= this.readyMs)];
+        return [Number(this.lastCommandAtMs >= this.readyMs)];
       case COMMAND.readMeasurement:
         return this.takeMeasurement();
       case COMMAND.readFirmwareVersion:
         return [0x0342];
     }
 
+    // Any other command reads a setting, or changes it if there is an argument.
     const stored = this.settings.get(command) ?? refuse();
     if (argument.length === 0) return [stored];
 
@@ -85,13 +90,13 @@ export class EmulatedScd30 implements EmulatedChip {
   }
 
   private scheduleMeasurement(): void {
-    this.readyMs = this.commandMs + 1_000 * (this.settings.get(COMMAND.interval) ?? 0);
+    this.readyMs = this.lastCommandAtMs + 1_000 * (this.settings.get(COMMAND.interval) ?? 0);
   }
 
   /** A chip that is read too early sends all ones, with valid checksums. */
   private takeMeasurement(): number[] {
     const bytes = Buffer.alloc(12, 0xff);
-    if (this.commandMs < this.readyMs) return splitIntoWords(bytes);
+    if (this.lastCommandAtMs < this.readyMs) return splitIntoWords(bytes);
 
     const { co2, temperature, humidity } = this.air();
     const offset = (this.settings.get(COMMAND.temperatureOffset) ?? 0) / 100;

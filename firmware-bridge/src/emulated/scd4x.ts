@@ -1,5 +1,6 @@
-// A model of the Sensirion SCD4x's commands. Section numbers refer to its datasheet. Like the model
-// of the BME280, it shares nothing with the driver, not even the checksum.
+// Emulates the I2C commands of the Sensirion SCD4x CO₂ sensor, for tests and the demo. It shares no
+// code with the real driver, not even the checksum, so a mistake in the driver isn't repeated here.
+// Section numbers refer to the datasheet, and a "word" is a 16-bit number.
 
 import type { Clock, Millis } from "#base/time/time";
 import type { EmulatedAir } from "./description.ts";
@@ -76,6 +77,7 @@ export class EmulatedScd4x implements EmulatedChip {
       case COMMAND.setSensorAltitude:
       case COMMAND.setAmbientPressure:
       case COMMAND.setAutomaticSelfCalibration:
+        // These settings have no effect here, so we only verify the argument's checksum.
         checkWord(argument);
         return [];
       default:
@@ -93,9 +95,11 @@ export class EmulatedScd4x implements EmulatedChip {
     const unreadMs = this.unreadForMs();
     if (unreadMs < 0) return [];
 
+    // The chip measures every 5 s, no matter when it is read.
     this.readyMs = this.clock.monotonicMs() + INTERVAL_MS - (unreadMs % INTERVAL_MS);
     const { co2, temperature, humidity } = this.air();
     const reported = temperature + SELF_HEATING - this.temperatureOffset;
+    // A word's range stands for -45 to 130 °C, and for 0 to 100 % humidity.
     return [co2, ((reported + 45) / 175) * WORD_MAX, (humidity / 100) * WORD_MAX].map(Math.round);
   }
 }

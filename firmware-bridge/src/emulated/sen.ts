@@ -1,4 +1,5 @@
-// A model of the commands of Sensirion's SEN5x and SEN66 modules.
+// Emulates Sensirion's SEN5x and SEN66 air quality modules on an I2C bus. A "word" is a 16-bit
+// number. `refuse` throws, as a transfer does when the chip doesn't acknowledge it.
 
 import type { Clock, Millis } from "#base/time/time";
 import type { EmulatedAir } from "./description.ts";
@@ -32,6 +33,7 @@ export class EmulatedSen implements EmulatedChip {
   isFanBlocked = false;
   /** This is undefined while the module is idle. */
   private startedMs: Millis | undefined;
+  /** When the next measurement is ready. This is Infinity while the module is idle. */
   private readyMs: Millis = Infinity;
   private busyUntilMs: Millis = 0;
   private response: number[] = [];
@@ -81,6 +83,8 @@ export class EmulatedSen implements EmulatedChip {
         return [0, this.isFanBlocked ? FAN_ERROR : 0];
     }
 
+    // The remaining commands are the SEN66's CO₂ settings. We verify their checksum, but they have
+    // no effect.
     if (!isSen66 || !this.acceptsCo2Setting(command)) refuse();
     checkWord(argument);
     return [];

@@ -1,6 +1,11 @@
-// The framing that the models of Sensirion's chips share. The drivers have their own.
+// Helpers for the emulated Sensirion sensor chips. On the I2C bus, these chips exchange 16-bit
+// "words", each followed by a checksum byte. The drivers have a separate implementation of this
+// format.
 
-/** Encodes a response with a checksum after each word. A chip without a response refuses. */
+/**
+ * Encodes words as the `length` bytes that a driver reads, padded with 0xff. Throws if there are no
+ * words, because a chip that has nothing to send refuses the read.
+ */
 export function encodeResponse(words: readonly number[], length: number): Uint8Array {
   if (words.length === 0) refuse();
 
@@ -17,12 +22,16 @@ export function refuse(): never {
   throw new Error("EREMOTEIO");
 }
 
+/** Decodes a received word from its three bytes. Throws if the checksum is wrong. */
 export function checkWord([high = 0, low = 0, checksum]: readonly number[]): number {
   const word = (high << 8) | low;
   return checksum === checksumOf(word) ? word : refuse();
 }
 
-/** Divides by the polynomial x⁸ + x⁵ + x⁴ + 1, with the initial value 0xff (SCD4x, 3.11). */
+/**
+ * Computes the CRC-8 from section 3.11 of the SCD4x datasheet, which has the polynomial x⁸ + x⁵ +
+ * x⁴ + 1 (0x131) and the initial value 0xff.
+ */
 function checksumOf(word: number): number {
   let remainder = (word ^ 0xff00) << 8;
   for (let shift = 15; shift >= 0; shift--) {

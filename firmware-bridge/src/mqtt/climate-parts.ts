@@ -26,9 +26,11 @@ export class ClimateParts {
   }
 
   /**
-   * Returns the last reported text, or undefined if there is none. Old reports only count for
-   * devices that retain their own state, because Zigbee2MQTT also repeats the state of a dead
-   * device.
+   * Returns the last reported text, or undefined if there is none.
+   *
+   * Zigbee2MQTT keeps repeating the state of a dead device. A Zigbee device's report is therefore
+   * ignored if it is stale, or if it came from a cache, so that its age is unknown
+   * (`report.isOld`). The reports of other devices count at any age.
    */
   text(role: Channel["role"]): string | undefined {
     const { device } = this.link;

@@ -1,5 +1,8 @@
-// The `mqtt_climate` platform, for discovered climate entities that can cool. This file only
-// transports the values over MQTT, and `actuators/air-conditioner.ts` interprets them.
+// The `mqtt_climate` platform, for air conditioners that are discovered over MQTT. This file only
+// transports the values, and `actuators/air-conditioner.ts` interprets them.
+//
+// Each value of a device is a "channel", with a role such as "mode". A channel's `command` is the
+// topic that sets it. `parts` looks up this unit's channels and their last values by role.
 
 import { fault } from "#base/problems/fault";
 import {
@@ -46,18 +49,22 @@ class MqttClimateLink implements ClimateLink {
     this.parts = new ClimateParts(this.link, config.entity, deps.clock);
   }
 
+  /** Returns the unit's last reported state, together with a function that sends commands to it. */
   async reach(): Promise<ClimateEntity> {
     const { link, parts } = this;
+    // The setpoint's channel also describes which temperatures the unit accepts.
     const scale = await link.channel("cooling-setpoint", this.config.entity);
     const mode = parts.channel("mode");
     if (mode && parts.text("mode") === undefined) await link.ask(mode);
 
-    this.followCommands();
+    this.recordCauseOfChange();
     const preset = parts.text("preset") ?? "";
+    // In these presets, the unit follows its own schedule, which we warn about.
     const isScheduled = SCHEDULES.includes(preset) && parts.text("mode") !== "off";
     return {
       modes: mode?.modes ?? [],
       scale,
+      // Heating and cooling have separate setpoints if different topics set them.
       hasRange: parts.channel("heating-setpoint")?.command !== scale.command,
       mode: parts.text("mode"),
       action: parts.text("action"),
@@ -91,7 +98,7 @@ class MqttClimateLink implements ClimateLink {
    * Records whether commands on the broker explain the latest change. If they don't, someone has
    * used the remote control.
    */
-  private followCommands(): void {
+  private recordCauseOfChange(): void {
     const texts = SETTABLE_ROLES.map((role) => this.parts.text(role));
     const causes = SETTABLE_ROLES.map((role) => this.findNewlyObeyed(role));
     const changeCauses = causes.filter((_, index) => texts[index] !== this.lastChange.texts[index]);
@@ -109,6 +116,7 @@ class MqttClimateLink implements ClimateLink {
     // A "commanded" channel records the commands that anyone sends to the device.
     const channel = device?.withRole("commanded").find((candidate) => candidate.topic === topic);
     const command = channel && device?.reports.get(channel);
+    // An old command is one that was only repeated, for example as a retained message.
     if (command === undefined || command.isOld || this.obeyed.has(command)) return undefined;
 
     const text = this.parts.text(role);

@@ -83,7 +83,10 @@ const shortText = v.pipe(
 const TOPIC = /^(?!\$)[^+#\p{C}]+$/u;
 
 export const fieldsOf = (value: unknown) => (value instanceof Object ? value : {}) as Fields;
-/** Converts a value to a list of at most `max` items. All entities may share one huge list. */
+/**
+ * Converts a value to a list of at most `max` items. The limit matters because all entities of a
+ * message may share one huge list.
+ */
 const listOf = (value: unknown, max: number): readonly unknown[] =>
   Array.isArray(value) ? value.slice(0, max) : [value ?? []].flat();
 
@@ -164,7 +167,8 @@ class EntityConfig {
   }
 
   /**
-   * Returns a value's topic and JSON path, or undefined without a topic or a supported template.
+   * Returns a value's topic and JSON path. Returns undefined if the topic is missing or the
+   * template is unsupported.
    */
   location(topic: string | undefined, ...templateKeys: readonly string[]) {
     const path = pathOfTemplate(this.field(...templateKeys) ?? "{{ value }}");
@@ -234,7 +238,8 @@ function parseChannels(config: EntityConfig): readonly Channel[] {
     return [{ ...unknownChannel(sample), unreadable, ...(found && { reason: found }) }];
   }
 
-  // Try again without the unit, in case that was the only thing that we didn't understand.
+  // The entity is unsupported, but we still note what it measures, if we can. Try again without the
+  // unit, in case that was the only thing that we didn't understand.
   const kind = (meaning ?? interpretEntity({ component, name: entity, deviceClass, isDiagnostic }))
     ?.kind;
   return [{ ...unknownChannel(sample), ...(kind && { unreadable: { kind, entity } }) }];

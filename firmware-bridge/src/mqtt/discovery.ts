@@ -1,6 +1,10 @@
 // Keeps track of the devices that announce themselves on the MQTT broker through Home Assistant's
 // discovery protocol, and routes their messages to the drivers.
 //
+// An announcement is a message on a topic that ends in `/config`. The broker retains these, and
+// replays them when we subscribe. Each describes some of a device's values ("channels"), and the
+// topics on which they are reported.
+//
 // Each driver registers as a "follower" of its device. We read the announcements of all devices,
 // but only subscribe to the state topics of devices that have a follower.
 
@@ -17,7 +21,10 @@ import { MqttDevice, matchesTopic } from "./mqtt-device.ts";
 
 export type DiscoveryDeps = Pick<ActuatorDeps, "openBroker" | "clock" | "timers">;
 
-/** Subscribes to the reports of one device, or to those of all devices if `id` is omitted. */
+/**
+ * Subscribes to the reports of one device. Without an `id`, the reports of all devices are kept up
+ * to date, but `hear` is never called.
+ */
 export interface DiscoveryFollower {
   readonly id?: string;
   hear?(device: MqttDevice, channels: readonly Channel[]): void;
@@ -51,6 +58,7 @@ const LISTING_MESSAGES_MIN = 20;
 const LISTING_PAUSE_MS = 10 * SECOND_MS;
 const CHECK_MS = { connected: SECOND_MS, failed: 5 * SECOND_MS };
 
+/** The shared instance of each Pi, keyed by that Pi's `openBroker` function. */
 const running = new WeakMap<object, MqttDiscovery>();
 
 /** All of a Pi's followers share one instance, which closes when the last follower leaves. */
@@ -62,7 +70,7 @@ export class MqttDiscovery {
   isFull = false;
   private readonly followers = new Set<DiscoveryFollower>();
   /** The device of each discovery topic. */
-  private readonly sources = new Map<string, MqttDevice>();
+  private readonly deviceByDiscoveryTopic = new Map<string, MqttDevice>();
   /** The cached result of `routes`. It is cleared when the devices or followers change. */
   private knownRoutes: Routes | undefined;
   /** The number of stored announcements plus their channels, which `SIZE_MAX` limits. */
@@ -119,7 +127,7 @@ export class MqttDiscovery {
     this.url = url;
     this.prefix = prefix;
     this.devices.clear();
-    this.sources.clear();
+    this.deviceByDiscoveryTopic.clear();
     this.size = 0;
     this.isFull = false;
     this.knownRoutes = undefined;
@@ -142,6 +150,9 @@ export class MqttDiscovery {
     for (const follower of this.followers) follower.check?.();
   }
 
+  /**
+   * Returns the cached routes, or rebuilds them and drops the reports that are no longer followed.
+   */
   private routes(): Routes {
     if (this.knownRoutes !== undefined) return this.knownRoutes;
 
@@ -198,7 +209,7 @@ export class MqttDiscovery {
 
   /** Replaces the channels of a discovery topic. An empty message removes them. */
   private handleAnnouncement({ topic, text }: BrokerText): void {
-    const previousDevice = this.sources.get(topic);
+    const previousDevice = this.deviceByDiscoveryTopic.get(topic);
     const about = text === "" ? undefined : parseDiscovery(topic.slice(this.prefix.length), text);
     const isUsable = about !== undefined && about.channels.length > 0 && !SKIPPED.test(about.id);
     // Keep the cached routes if nothing changes. Rebuilding them visits every device, and the
@@ -208,14 +219,14 @@ export class MqttDiscovery {
     // Remove the topic's previous announcement and its channels.
     if (previousDevice) this.size -= 1 + (previousDevice.sources.get(topic)?.length ?? 0);
     previousDevice?.sources.delete(topic);
-    this.sources.delete(topic);
+    this.deviceByDiscoveryTopic.delete(topic);
 
     if (isUsable) {
       const device = this.devices.get(about.id) ?? new MqttDevice(about, this.deps.clock);
       if (this.size < SIZE_MAX && device.channels.length < DEVICE_CHANNELS_MAX) {
         this.size += 1 + about.channels.length;
         this.devices.set(about.id, device);
-        this.sources.set(topic, device);
+        this.deviceByDiscoveryTopic.set(topic, device);
         device.about = about;
         device.isAnnounced = true;
         device.sources.set(topic, about.channels);

@@ -1,4 +1,8 @@
 // Connects a driver to one discovered MQTT device, to read its reports and send it commands.
+//
+// A channel is one value of the device, and its `role` says what the value means, such as "relay"
+// or "setpoint". A channel's `command` is the topic that sets the value. A report is the last value
+// that was received on a channel.
 
 import { type Fault, fault } from "#base/problems/fault";
 import { FaultError } from "#base/problems/fault-error";
@@ -78,12 +82,17 @@ export class DiscoveredLink {
     const nowMs = this.deps.clock.monotonicMs();
     const lastReport = () => this.device?.reports.get(channel);
     const askedMs = () => this.askedMsOf(channel);
+    // `isOld` marks a retained or cached value, whose age is unknown.
     const isFresh = (report = lastReport()) =>
       report?.isOld === false && report.atMs >= Math.max(askedMs(), nowMs - maxAgeMs);
     const canAsk = this.canAsk(channel);
 
     if (!isFresh()) await this.ask(channel);
+
+    // If a request or command has just been sent, give the device time to answer.
     if (nowMs - askedMs() < WAIT_MS) await this.waitUntil(isFresh);
+
+    // A device that we can ask must have a fresh report. For any other, the last report will do.
     return canAsk && !isFresh() ? undefined : lastReport();
   }
 

@@ -9,7 +9,10 @@ import type { Millis } from "#base/time/time";
 import type { Channel } from "./discovery-message.ts";
 import type { MqttDevice } from "./mqtt-device.ts";
 
-/** These roles can change with any message, so they don't reveal which value was measured. */
+/**
+ * A channel is one of a device's values, and its role says what it means. These roles can change
+ * with any message, so they don't reveal which value was measured.
+ */
 const METADATA_ROLES: readonly Channel["role"][] = ["signal", "last-seen", "online"];
 
 export class MeasuringTimes {
@@ -23,11 +26,12 @@ export class MeasuringTimes {
       const key = keyOf(channel);
       return { report, key, isChanged: report.text !== this.known.get(key)?.text };
     });
-    const hasCached = device.isZigbee && reports.some(({ isChanged }) => isChanged);
+    const areUnchangedValuesCached = device.isZigbee && reports.some(({ isChanged }) => isChanged);
 
     for (const { report, key, isChanged } of reports) {
+      // `isOld` marks a value of unknown age, such as one from a retained message.
       const { text, atMs, isOld } = report;
-      if (!isChanged && (hasCached || isOld)) continue;
+      if (!isChanged && (areUnchangedValuesCached || isOld)) continue;
       this.known.set(key, { text, atMs: isOld ? undefined : atMs });
     }
 

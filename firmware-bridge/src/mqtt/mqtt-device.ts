@@ -1,6 +1,10 @@
-// The state of one discovered MQTT device, which consists of its channels (see
-// `discovery-message.ts`) and the last report on each. It also distinguishes live reports from old
-// ones that the broker or Zigbee2MQTT merely repeats.
+// The state of one discovered MQTT device, which consists of its channels and the last report on
+// each. It also distinguishes live reports from old ones that the broker or Zigbee2MQTT merely
+// repeats.
+//
+// A device announces its features ("entities") in discovery messages (see `discovery-message.ts`).
+// A channel is one value of an entity, with the topic on which it arrives. Its role says what it
+// means, such as "temperature", "relay" or "online". The "bridge" is Zigbee2MQTT itself.
 
 import type { BrokerText } from "#base/device-broker";
 import { oncePer } from "#base/once-per";
@@ -40,7 +44,10 @@ export function matchesTopic(filter: string | undefined, topic: string): boolean
   );
 }
 
-/** Describes a channel in the form that `pickChannels` needs. */
+/**
+ * Describes a channel in the form that `pickChannels` needs. `unreadable` describes an entity that
+ * we would use if we could read it. `roomKey` is only used to normalise the name.
+ */
 const namedChannel = oncePer((channel: Channel) => {
   const { role, entity, unreadable } = channel;
   const name = roomKey(unreadable?.entity ?? entity);
@@ -55,6 +62,7 @@ export class MqttDevice {
   readonly sources = new Map<string, readonly Channel[]>();
   /** False if the device was only announced on an earlier connection, so it may no longer exist. */
   isAnnounced = true;
+  /** Until this monotonic time, Zigbee2MQTT may be repeating its cache after a start. */
   private repeatsEndMs = Number.NEGATIVE_INFINITY;
 
   constructor(
@@ -182,8 +190,9 @@ export class MqttDevice {
       this.repeatsEndMs = atMs + REPEATS_MS;
     }
 
-    // Zigbee2MQTT's last will ("offline") can reach the broker after its next connection has sent
-    // "online". A live state message proves that it is running, so forget the bridge's status.
+    // When Zigbee2MQTT reconnects, the broker may publish "offline" for the old connection after
+    // the new one has sent "online". A live state message proves that it is running, so forget the
+    // bridge's status. A "commanded" value proves nothing, because it is sent to the device.
     const bridge = this.about.availability.find((channel) => channel.topic?.endsWith(BRIDGE));
     const isState = [...texts.keys()].some(({ role }) => role !== "online" && role !== "commanded");
     if (bridge && isState && !isRetained) this.reports.delete(bridge);

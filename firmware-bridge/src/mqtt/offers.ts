@@ -1,8 +1,9 @@
 // Turns an MQTT device into "offers", which are the entries in the list of discovered devices. One
 // physical device can have several offers, such as one for each relay.
-//
-// In an offer, `what` describes the device to the user, and `where` says where it was found. A
-// "part" is the name that tells the offers of one device apart, such as `switch_l2`.
+// - In an offer, `what` describes the device to the user, and `where` says where it was found.
+// - A "part" is the name that tells the offers of one device apart, such as `switch_l2`.
+// - An "entity" is a feature that the device announces, and a "channel" is one of its values. A
+//   channel's role is its meaning, such as "relay", "temperature" or "setpoint" (of a valve).
 
 import { diagnose } from "#base/problems/diagnoses";
 import type { Diagnosis } from "#base/problems/diagnosis";
@@ -28,7 +29,7 @@ export function offersOf(device: MqttDevice) {
   const title = model === "" ? truncate(name) : `${truncate(name)} (${truncate(model)})`;
 
   // Zigbee2MQTT names a new device by its address, such as `0x00124b0012345678`. In that case, we
-  // suggest the model as the name.
+  // suggest the model as the name. A suggestion must pass the same check as a room's name.
   const possibleNames = [name.replace(/^0x\w{16}$/, ""), model].map((text) =>
     truncate(text).trim(),
   );
@@ -45,8 +46,8 @@ export function offersOf(device: MqttDevice) {
     values: listCurrentValues(device, channels),
   });
 
-  // A valve's or air conditioner's switches are really options, and its window contact is only a
-  // guess, so we don't offer them.
+  // Valves and air conditioners (`isClimate`) get no offers for relays or sensors. Their switches
+  // are really options, and their window contact is only a guess.
   const relays = device.isClimate ? [] : device.withRole("relay");
   const offers = relays.map((relay) => {
     const settings = { platform: "mqtt_switch", kind: "switch", entity: relay.entity };
@@ -121,6 +122,7 @@ function explainUnknown({ reason, entity }: Channel): Diagnosis {
 function splitIntoProbes(
   choices: readonly ChannelChoice[],
 ): { part?: string; channels?: ChosenChannels }[] {
+  // A choice lists the `names` of all channels of one kind. `used` is unset if none is preferred.
   const undecided = choices.filter(({ used }) => used === undefined);
   const splitBy = undecided.find(({ kind }) => kind === "temperature") ?? undecided[0];
   const parts = splitBy?.names.filter(isMeasurement) ?? [];

@@ -13,21 +13,25 @@ const OUTAGE_MS_MAX = 2 * MINUTE_MS;
 export class Outage {
   private beganMs: Millis | undefined;
 
+  /** Forgets the current outage, without reporting anything. */
   end(): void {
     this.beganMs = undefined;
   }
 
   /**
-   * Reports a failure or a recovery to `reception`. Call this regularly with the current fault, if
-   * any, and the time at which the last values expire.
+   * Reports a failure or a recovery to `reception`, which receives the sensor's values and faults.
+   * Call this regularly with the current fault, if any, and the time at which the last values
+   * expire.
    */
   check(reception: Reception, problem: Fault | undefined, nowMs: Millis, expiresMs: Millis): void {
     // The outage begins at the first check with a fault, and ends at the first check without one.
+    // `nowMs - outageMs` is its existing start, or now if it has just begun.
     const outageMs = nowMs - (this.beganMs ?? nowMs);
     this.beganMs = problem === undefined ? undefined : nowMs - outageMs;
     if (outageMs < OUTAGE_MS_MIN) return;
 
-    // A message without values confirms that the previous values are still valid.
+    // A message without values confirms that the previous values are still valid. If the outage is
+    // over but they aren't, the sensor counts as "awaited" until its next report.
     const isStillValid = outageMs < OUTAGE_MS_MAX && nowMs < expiresMs;
     if (problem === undefined && isStillValid) reception.hear({ values: [] });
     else reception.fail(problem ?? fault("sensor-awaited"));

@@ -1,8 +1,10 @@
 // The `mqtt_sensor` driver for discovered devices. Sensors whose topic is entered manually use
 // `topic-sensor.ts` instead.
 //
-// A report is "live" if the device has just sent it, and "old" if it comes from the broker's or
-// Zigbee2MQTT's cache. A "slow" kind changes gradually, like temperature and unlike motion.
+// A "channel" is one value of a device, and its `role` is its kind, such as "temperature" or
+// "battery". A report is "live" if the device has just sent it, and "old" if it comes from the
+// broker's or Zigbee2MQTT's cache. A "slow" kind changes gradually, like temperature and unlike
+// motion.
 
 import { isKind, isSlowKind } from "#base/readings/kind";
 import { SILENCE_MS } from "#base/readings/validity";
@@ -19,11 +21,14 @@ import { Outage } from "./outage.ts";
 
 /** Passes on a device's live reports. Old reports are only used for contact and leak sensors. */
 export class MqttSensor implements WirelessDriver {
+  /** How long the device may send nothing before it counts as silent. */
   silenceMs = SILENCE_MS.mqtt.changes;
   hasOnlySlowKinds = false;
   private heardMs: Millis = Number.NEGATIVE_INFINITY;
+  /** Reports a failure once the broker or the device has been unavailable for a while. */
   private readonly outage = new Outage();
   private link: DiscoveredLink | undefined;
+  /** Tracks when each value was really measured, because Zigbee2MQTT repeats unchanged values. */
   private readonly times = new MeasuringTimes();
   /** The channels from which `sensors`, `channelChoices` and `silenceMs` were last derived. */
   private announced: readonly Channel[] | undefined;
@@ -60,6 +65,7 @@ export class MqttSensor implements WirelessDriver {
     return () => link.close();
   }
 
+  /** Passes the device's usable values to `reception`. `channels` are those with a new report. */
   private hear(reception: Reception, device: MqttDevice, channels: readonly Channel[]): void {
     this.refreshChannels(device);
     const { sensors } = this;
@@ -72,8 +78,9 @@ export class MqttSensor implements WirelessDriver {
       if (isLive(channel)) return true;
       if (!device.reports.has(channel)) return false;
 
-      // Contact and leak sensors report every change, so even an old report is valid while the
-      // device is online.
+      // If a device only reports changes, its old contact or leak report is valid while it is
+      // online. An old leak report is also passed on when it arrives, and is marked as `isCached`
+      // below.
       const isStillValid = !isPeriodic && device.isOnline;
       if (channel.role === "leak") return isStillValid || channels.includes(channel);
       return channel.role === "contact" && isStillValid;

@@ -1,4 +1,8 @@
-// The settings of discovered MQTT devices, and the device ids that are derived from them.
+// The settings of MQTT devices, and the device ids that are derived from them.
+//
+// Most devices announce themselves with Home Assistant's discovery messages, in which each part of
+// a device, such as one socket of a power strip, is an "entity". A sensor can also be added by its
+// topic.
 
 import * as v from "valibot";
 import type { ActuatorKind } from "#base/readings/actuator";
@@ -27,6 +31,7 @@ export function checkSensorSource(settings: object): InputMistake | undefined {
     return "topic" in settings ? undefined : { place: ["topic"], detail };
   }
 
+  // `lineSettings` say how to parse a topic's messages, so they only apply together with a topic.
   const extra = ["topic", ...Object.keys(lineSettings)].find((name) => name in settings);
   if (extra === undefined) return undefined;
   return { place: [extra], detail: "it can't be used together with discovery_id" };
@@ -51,6 +56,7 @@ function deriveId({ discovery_id, entity, channels }: Readonly<Record<string, un
   // Include the channels, because a board's probes can be separate devices in different rooms.
   const part = entity ?? Object.values(mappingOf(channels)).sort().join(" ");
   const name = `mqtt ${discovery_id} ${part}`;
+  // `roomKey` turns any text into a lower-case slug.
   const key = roomKey(name.replace("zigbee2mqtt_", ""));
   const isLossless = /^mqtt zigbee2mqtt_0x[0-9a-f]{16} [a-z0-9_]{0,16}$/.test(name);
   return isLossless ? key : `${key.slice(0, 32)}-${hashOf(name)}`;
@@ -63,6 +69,10 @@ function deriveSensorId(settings: Readonly<Record<string, unknown>>): string {
   return deriveId({ discovery_id: `topic ${topic}`, entity: `${field} ${kind}` });
 }
 
+/**
+ * The only settings that a discovered sensor may have, and the function that derives its id from
+ * them.
+ */
 export const discoverableSensor: DiscoveryRules = {
   settings: { ...discoverySettings, mounted_on: v.optional(v.literal("window")), channels },
   id: deriveSensorId,

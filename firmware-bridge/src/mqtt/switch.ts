@@ -19,7 +19,9 @@ const LOAD_WATTS_MIN = 20;
 export class MqttSwitch implements ActuatorDriver {
   /** We don't use the device's timer, because many Zigbee plugs ignore or misread `on_time`. */
   readonly hasTimer = false;
+  /** Whether the last `read` found the relay in a state that is neither on nor off. */
   hasOtherState = false;
+  /** The MQTT connection to the device, whose relays and meters are each called a "channel". */
   private readonly link: DiscoveredLink;
   /**
    * The report that preceded our last change of state. `read` ignores it until a new one arrives.
@@ -69,9 +71,12 @@ export class MqttSwitch implements ActuatorDriver {
   }
 
   /**
-   * Returns the power of a plug that is reported to be off. Zigbee2MQTT repeats the last power for
-   * minutes, so we assume 0 W unless the power rises. A rise can also mean that the plug's "on"
-   * report was lost, so we then request its state.
+   * Returns the power of a plug that is reported to be off. A load in that state means that the
+   * relay is stuck, but Zigbee2MQTT also repeats the last power for minutes after switching off. So
+   * we return 0 W until the power rises more than `METER_LAG_MS` after the plug went off, and the
+   * reported power from then on.
+   *
+   * Any rise can also mean that the plug's "on" report was lost, so we then request its state.
    */
   private async estimatePowerWhileOff(relay: Channel, watts: number): Promise<number> {
     const nowMs = this.deps.clock.monotonicMs();

@@ -31,6 +31,10 @@ export class TopicSensor implements WirelessDriver {
     private readonly options: LineOptions,
   ) {}
 
+  /**
+   * The longest expected time between two messages. It depends on whether the device reports
+   * regularly, like a thermometer, or only on changes, like a door contact.
+   */
   get silenceMs(): Millis {
     return SILENCE_MS.mqtt[reportsRegularly([...this.kinds]) ? "regularly" : "changes"];
   }
@@ -63,7 +67,8 @@ export class TopicSensor implements WirelessDriver {
 
     const read = readCurrentLine(text, this.options, this.deps.clock.wallMs());
     if (!read.ok) {
-      // Some devices send several types of messages to one topic.
+      // Ignore an unreadable retained message. Once the device has sent readings, also ignore its
+      // messages without any, because some devices send several types of messages to one topic.
       if (isRetained || (hasReported && isOtherText(read.error))) return;
 
       this.heardMs = Number.NEGATIVE_INFINITY;
@@ -92,6 +97,7 @@ export class TopicSensor implements WirelessDriver {
     const { clock, timers } = this.deps;
     this.cancelCheck = timers.set(CHECK_MS, () => void this.keepSubscribed(broker, reception));
 
+    // Report a lasting loss of the broker, or its end. The last argument is when our values expire.
     this.outage.check(reception, failure, clock.monotonicMs(), this.heardMs + this.silenceMs);
   }
 }

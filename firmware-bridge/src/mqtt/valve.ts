@@ -22,11 +22,16 @@ const BOOST_PRESET = "boost";
 interface MqttValveConfig {
   readonly discovery_id: string;
   readonly entity: string;
+  /** The user's setting for the mode in which the valve regulates, if that can't be detected. */
   readonly regulates_in?: string | undefined;
 }
 
 export class MqttValve implements ValveDriver {
   private readonly link: DiscoveredLink;
+  /**
+   * Looks up the valve's channels and their latest values by role, such as "mode". A channel is
+   * read from its `topic`, and set through its `command` topic. Either can be missing.
+   */
   private readonly parts: ClimateParts;
 
   constructor(
@@ -48,12 +53,15 @@ export class MqttValve implements ValveDriver {
     const mode = this.classifyMode();
     const preset = this.parts.text("preset") ?? "";
     const isScheduled = SCHEDULES.includes(preset) || this.isAutoInDoubt(preset);
+    // "commanded" is the last setpoint that anyone has sent to the valve over MQTT.
     const isCommanded = mode !== "wrong" && this.parts.degC("commanded") === degC;
 
     return {
       setpoint: reportedSetpoint(degC),
       mode:
         mode === "regulating" && [OPEN_PRESET, BOOST_PRESET].includes(preset) ? "unknown" : mode,
+      // This is true if the setpoint may come from a schedule or a command, rather than from the
+      // knob.
       isByProgram: mode !== "off" && (isScheduled || isCommanded),
       warning: this.findWarning(mode, preset),
       temperature,

@@ -74,7 +74,8 @@ function sendProbe(ip: string, from: OwnAddress, onError: (error: Error) => void
   socket.once("error", end);
 
   // Bind to our address on that subnet, so that the probe fails if we have lost the address. An
-  // unbound socket would send it to a router instead.
+  // unbound socket would send it to a router instead. A link-local IPv6 address is never routed,
+  // and needs the interface as its scope instead, as in `fe80::1%eth0`.
   const isScoped = !isIPv4(ip) && isLinkLocal(ip);
   socket.bind(0, isScoped ? "::" : from.ip, () => {
     socket.setTTL(1);

@@ -1,12 +1,12 @@
 // The pipeline that every reading passes through between its driver and the office:
-// - Impossible values, sudden spikes and the values of stuck sensors are rejected.
-// - The configured filters run. By default, a wired sensor only reports changes and a regular
-//   heartbeat.
-// - The user's calibration offset is added.
+// - `handle` rejects impossible values and sudden spikes.
+// - `accept` rejects the values of stuck sensors, and runs the configured filters. By default, a
+//   wired sensor only reports changes and a regular heartbeat.
+// - `report` adds the user's calibration offset, and emits the reading.
 //
 // Each "channel" has its own state. A channel is one kind of reading from one sensor key, such as
 // the temperature of one probe. If a channel fails or goes silent, its last value is reported again
-// and marked as stale.
+// with `everyMs: 0`, which marks it as stale.
 //
 // A "heartbeat" is a repeated report of an unchanged value. The "spike gate" rejects a sudden jump
 // until a second measurement confirms it. An "echo" is a retransmission of that jump, which
@@ -115,6 +115,7 @@ interface Channel {
   /** The number of consecutive rejected values. */
   refusals: number;
   fault?: Fault | undefined;
+  /** Cancels the filters' next tick, such as a heartbeat. */
   cancelTimer?: (() => void) | undefined;
 }
 
@@ -174,7 +175,9 @@ export class FilteredSensor implements Sensor {
     const status = this.status();
     if (channel?.isStale || this.deps.leftOut?.includes(name.kind)) return false;
 
-    // Until the device has sent values, only the other Pis know its channels.
+    // Until this Pi has received any values, it can't tell which channels the device has. It trusts
+    // a value that another Pi published, as long as the device is alive and the value isn't too
+    // old.
     if (channel === undefined) {
       const isUnheard = status?.isAlive === true && this.channels.size === 0;
       return isUnheard && ageMs <= wirelessHoldMs(name.kind, status.silenceMs);
@@ -189,6 +192,7 @@ export class FilteredSensor implements Sensor {
   calibrate(sensor: string, kind: Kind, offset: number): void {
     this.offsets.set(keyOf({ sensor, kind }), offset);
     this.reapplyOffset({ sensor, kind });
+    // The humidity also depends on the temperature's offset (see `roomHumidity`).
     this.reapplyOffset({ sensor, kind: "humidity" });
   }
 
@@ -282,8 +286,9 @@ export class FilteredSensor implements Sensor {
   }
 
   /**
-   * Whether a spike is a rise in temperature that should be accepted without a second reading. That
-   * excludes a rise that could start a cooler, unless it exceeds every possible target.
+   * Whether a spike is a rise in temperature that should be accepted without a second reading. In a
+   * room with a cooler, a false rise would start that cooler, so there the temperature must also
+   * exceed every possible target.
    */
   private mayBeOverheating({ last, raw = last.value }: Channel, degC: number): boolean {
     if (last.kind !== "temperature" || last.value <= raw) return false;
@@ -309,6 +314,8 @@ export class FilteredSensor implements Sensor {
     channel.refusals = 0;
 
     const isFirst = channel.raw === undefined;
+    // A sensor that was stuck at this value before a restart is still stuck, without waiting
+    // another day.
     const wasStuck = isFirst && isDeepStrictEqual(this.deps.lastFault, stuckFault(kind, value));
     // A device that keeps repeating a day-old temperature may have a dead thermometer.
     const isOutdated = kind === "temperature" && ageMs > DAY_MS;
@@ -361,8 +368,8 @@ export class FilteredSensor implements Sensor {
   }
 
   /**
-   * Checks the latest reading for a spike. A jump from a script or board may be intentional, so we
-   * accept it unless it could start a heater or cooler.
+   * Checks the latest reading for a spike. A jump from a script or board (which has no `guard`) may
+   * be intentional, so we accept it unless it could start a heater or cooler.
    */
   private checkSpike({ spikeGate, last, raw = last.value }: Channel, nowMs: Millis) {
     const spikeResult = spikeGate(last.value, nowMs, last.ageMs);
@@ -511,7 +518,11 @@ export class FilteredSensor implements Sensor {
   }
 }
 
-/** Returns a fault if all expected values are overdue, and no other value has arrived either. */
+/**
+ * Returns a fault if the device has gone silent. All channels with a deadline must have missed it.
+ * In addition, the channels without one (`overdueMs` is Infinity) must have been quiet for the
+ * shortest of those deadlines.
+ */
 function detectSilence(channels: readonly Expectation[], nowMs: Millis): Fault | undefined {
   const expected = channels.filter(({ validity }) => validity.overdueMs < Infinity);
   if (expected.some((channel) => nowMs - channel.heardMs <= channel.validity.overdueMs))

@@ -18,9 +18,13 @@ const UNRELIABLE_COUNT = 5;
 export class HealthWatch {
   private state: "ok" | "doubtful" | "failing" = "ok";
   private reason: Diagnosis = "";
+  /**
+   * Wraps `reason` in the type of fault that `health` reports. It comes from the latest failure.
+   */
   private toFault = deviceFault;
-  private limitMs = FIRST_PATIENCE_MS;
-  private cancel: (() => void) | undefined;
+  private currentPatienceMs = FIRST_PATIENCE_MS;
+  private cancelPatienceTimer: (() => void) | undefined;
+  /** Counts how often the sensor has become doubtful in the hour that began at `startedMs`. */
   private hour = { startedMs: Number.NEGATIVE_INFINITY, doubts: 0 };
 
   constructor(
@@ -30,24 +34,24 @@ export class HealthWatch {
   ) {}
 
   works(): void {
-    this.cancel?.();
+    this.cancelPatienceTimer?.();
     if (this.state === "failing") this.log("info", "sensor is working again", {});
     this.state = "ok";
-    this.limitMs = this.patienceMs;
+    this.currentPatienceMs = this.patienceMs;
   }
 
   /** Records a failure. `reason` is a one-line message that tells the user what to do. */
   fails(reason: Diagnosis, toFault: (reason: Diagnosis) => Fault = deviceFault): void {
-    const isNew = englishOf(reason) !== englishOf(this.reason);
+    const isNewReason = englishOf(reason) !== englishOf(this.reason);
     this.reason = reason;
     this.toFault = toFault;
-    if (this.state === "failing" && isNew)
+    if (this.state === "failing" && isNewReason)
       this.log("warn", "a sensor has stopped working", { error: englishOf(reason) });
     if (this.state !== "ok") return;
 
     this.state = "doubtful";
     this.countDoubt();
-    this.cancel = this.deps.timers.set(this.limitMs, () => {
+    this.cancelPatienceTimer = this.deps.timers.set(this.currentPatienceMs, () => {
       this.state = "failing";
       this.log("warn", "a sensor has stopped working", { error: englishOf(this.reason) });
     });
@@ -59,7 +63,7 @@ export class HealthWatch {
   }
 
   stop(): void {
-    this.cancel?.();
+    this.cancelPatienceTimer?.();
   }
 
   /** Logs at most once an hour that the sensor often fails for a moment. */

@@ -98,6 +98,8 @@ export const commonSettings = {
     ),
     "10s",
   ),
+  // Each kind of reading is a setting too. It holds that kind's filters, or is false to leave the
+  // kind out.
   ...forEachKind(() => kindSettings),
 };
 
@@ -179,6 +181,7 @@ export interface Platform {
    * - "network": one Pi connects to the device.
    */
   readonly reach?: "radio" | "broker" | "network";
+  /** Set for a platform whose devices any Pi can discover, by radio or on the network. */
   readonly discoverable?: DiscoveryRules;
   /**
    * Loads and creates the driver. Return a `PolledDriver` for a chip that has to be read, a
@@ -224,7 +227,10 @@ interface I2cScan {
   readonly addresses: readonly [number, ...number[]];
   /** Settings that only a person can choose. A scan prints them with these example values. */
   readonly toChoose?: Readonly<Record<string, string | number>>;
-  /** Most chips also measure the temperature, and may then have to be confirmed after a scan. */
+  /**
+   * Set for a chip that doesn't measure the temperature. Other chips may need an administrator's
+   * confirmation after a scan, before their temperature counts for the room.
+   */
   readonly lacksThermometer?: true | undefined;
   load(): Promise<Pick<I2cDriverClass<never>, "identify">>;
 }

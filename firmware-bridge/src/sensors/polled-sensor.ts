@@ -67,8 +67,13 @@ const STOP_MS_MAX = SECOND_MS / 2;
 /** Polls a driver at the update interval, and retries failures with exponential backoff. */
 export class PolledSensor implements Sensor {
   readonly name: string;
+  /**
+   * Tracks the sensor's health. A working sensor only counts as failing after `patienceMs` without
+   * success.
+   */
   private readonly watch: HealthWatch;
   private retryMs = RETRY_MS_MIN;
+  /** Undefined while the sensor is stopped. */
   private emit: ((reading: Reading) => void) | undefined;
   private cancelTimer: (() => void) | undefined;
   private measuring: Promise<void> | undefined;
@@ -115,9 +120,10 @@ export class PolledSensor implements Sensor {
       const measurements = await this.driver.measure();
       if (measurements.length > 0) this.lastReadingMs = startedMs;
 
-      const isEmpty = startedMs - this.lastReadingMs > EMPTY_MS_MAX + this.config.updateIntervalMs;
+      const isEmptyForTooLong =
+        startedMs - this.lastReadingMs > EMPTY_MS_MAX + this.config.updateIntervalMs;
       const missing = this.explainMissing();
-      if (isEmpty) this.watch.fails(diagnose("chip-empty"));
+      if (isEmptyForTooLong) this.watch.fails(diagnose("chip-empty"));
       else if (missing === undefined) this.watch.works();
       else this.watch.fails(missing, (detail) => fault("sensor-value-failing", { detail }));
 

@@ -18,7 +18,10 @@ import { type Sensor, toReading } from "./sensor.ts";
 export interface PushedValue {
   readonly kind: Kind;
   readonly value: number | boolean;
-  /** The key of a room. Each room is a part of the device, with the sensor key `ID.ROOM`. */
+  /**
+   * The key of a room. One device can report for several rooms. Its readings then get sensor keys
+   * such as `script.lab`.
+   */
   readonly room?: string;
   /** If this is set for a count, `value` is the number of people who passed in this direction. */
   readonly passage?: PassageDirection;
@@ -43,6 +46,7 @@ export class PushSensor extends FilteredSensor {
     private readonly config: CommonConfig,
     deps: FilterDeps,
   ) {
+    // There is no hardware, so `FilteredSensor` gets a driver that does nothing.
     const driver: Sensor = {
       name: config.name,
       platform: "push",
@@ -59,6 +63,7 @@ export class PushSensor extends FilteredSensor {
 
   /** Validates a batch without reporting it. An impossible value affects the sensor's health. */
   check(pushed: readonly PushedValue[]): Result<readonly CheckedValue[]> {
+    // `emit` is only set once the sensor has been started.
     if (this.emit === undefined)
       return err(`The sensor "${this.name}" isn't running. Try again in a moment.`);
 
@@ -69,11 +74,13 @@ export class PushSensor extends FilteredSensor {
 
       const impossible = this.whyImpossible(read.value.reading);
       if (impossible !== undefined) {
+        // `handle` rejects this value too, and records that in the sensor's health.
         this.handle(read.value.reading);
         return err(impossible);
       }
       checked.push(read.value);
     }
+    // `admit` checks that the batch doesn't give the device too many different sensors and kinds.
     return this.admit(checked.map(({ reading }) => reading)) ? ok(checked) : err(TOO_MANY.text);
   }
 

@@ -1,5 +1,8 @@
 // The interface through which the rest of Watercooler uses a sensor, whatever its hardware.
 // `createSensor` in `sensors.ts` wraps each driver in this interface, and adds the filters.
+//
+// A "channel" is one kind of value from one sensor. A "slow" value, such as temperature, changes
+// gradually, unlike motion. A "board" is a microcontroller, such as an Arduino on a serial port.
 
 import type { Log } from "#base/log";
 import type { Fault } from "#base/problems/fault";
@@ -121,7 +124,8 @@ export interface SensorDeps {
   /** Returns the office's last value from a script or a board, whichever Pi received it. */
   readonly recall?: (channel: Pick<Reading, "sensor" | "kind">) => Previous | undefined;
   /**
-   * The values that the sensor sent before this start, and the time after which each is overdue.
+   * The channels that sent regular values before this start, and the time after which each is
+   * overdue.
    */
   readonly awaited?: readonly (Pick<Reading, "sensor" | "kind"> & { readonly overdueMs: Millis })[];
   /** Whether a room has a heater or a cooler. If `room` is undefined, the sensor's room is used. */

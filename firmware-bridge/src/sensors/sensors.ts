@@ -1,5 +1,9 @@
 // The entry point for creating sensors. It looks up the platform in the catalogue, and wraps the
 // driver so that every sensor has the same interface.
+//
+// A driver either listens for wireless messages, has to be polled, or is a complete sensor already.
+// The `guard` option selects the checks for faulty values: "wireless" rejects spikes, and "chip"
+// also rejects a value that never changes.
 
 import { createHardware, type Hardware } from "../buses/hardware.ts";
 import type { SensorConfig } from "../catalogue.ts";
@@ -23,10 +27,11 @@ export async function createSensor(config: SensorConfig, deps: CreateDeps): Prom
   const hardware = deps.hardware ?? createHardware(deps.timers);
   const platform: Platform = SENSOR_PLATFORMS[config.platform];
   const driver = await platform.create(config, { ...deps, hardware });
+  // `leftOut` lists the kinds of reading that the sensor measures, but must not report.
   const { filters, leftOut = [] } = config;
   const filterDeps = { ...deps, leftOut };
 
-  // Only a `WirelessDriver` has `listen`. `guard` selects which faults its values are checked for.
+  // Only a `WirelessDriver` has `listen`.
   if ("listen" in driver) {
     const { WirelessSensor } = await import("../wireless/wireless-sensor.ts");
     const sensor = new WirelessSensor(config.platform, driver, config, deps);
@@ -41,10 +46,11 @@ export async function createSensor(config: SensorConfig, deps: CreateDeps): Prom
     return new FilteredSensor(sensor, filters, { ...filterDeps, guard });
   }
 
-  // A push sensor already has its filters, because it must know whether they reject a value before
-  // it responds to the request.
+  // A push sensor receives its values in API requests. It already has its filters, because the
+  // response must say whether they rejected a value.
   if (driver instanceof FilteredSensor) return driver;
 
+  // `isProgram` marks a script or board that decides when to send, so its interval must be learned.
   const programOption = driver.isProgram && { isProgram: driver.isProgram };
   return new FilteredSensor(driver, filters, { ...filterDeps, ...programOption });
 }

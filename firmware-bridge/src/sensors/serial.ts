@@ -1,6 +1,10 @@
 // The driver for the `serial` platform, for a board such as an Arduino that prints its readings as
-// lines of text. It keeps the port open, and explains what is wrong if the lines are unusable.
-// `buses/serial/serial-line.ts` does the parsing.
+// lines of text. `buses/serial/serial-line.ts` does the parsing. The driver watches two things, and
+// reports a failure of either once it has lasted for a grace period, its "patience":
+// - The port fails if it closes or can't be opened. It is reopened with a growing delay, and works
+//   again once it delivers a valid line or stays open for `PORT_STEADY_MS`.
+// - The lines fail if they are unusable, or if the board never sends any. They normally work again
+//   with the next reading.
 
 import { diagnose } from "#base/problems/diagnoses";
 import { type Diagnosis, englishOf } from "#base/problems/diagnosis";
@@ -46,14 +50,21 @@ const LINES_PATIENCE_MS = 5 * MINUTE_MS;
 const SILENCE_MS_MAX = 5 * MINUTE_MS;
 /** Matches the harmless messages that an ESP32 or ESP8266 prints when it boots. */
 const BOOT_LINE = /^(?:ets |rst:|clk_drv:|configsip:|mode:|load:|entry |ho |[IWE] \(\d+\) )/;
-/** A value that was refused is no longer a problem if the board doesn't repeat it in this time. */
+/**
+ * How long a line affects the judgement of later lines. For this long, a value that was refused for
+ * its missing unit remains a problem, and a good reading excuses unrelated text.
+ */
 const REFUSED_MS = 2 * MINUTE_MS;
-/** The first bytes of each frame of an LD2410 or LD2412 (Hi-Link's protocol, 2.3.1). */
+/**
+ * The first bytes of each frame of an LD2410 or LD2412 radar sensor, which sends binary data
+ * instead of text (Hi-Link's protocol, 2.3.1).
+ */
 const RADAR_FRAME = "\xf4\xf3\xf2\xf1";
 
 /** The sensor is only healthy if the port stays open and the board's lines are usable. */
 export class SerialDriver implements Sensor {
   readonly platform = "serial";
+  /** The board decides for itself when to send. */
   readonly isProgram = true;
   readonly name: string;
   private lastReadingMs: Millis | undefined;
@@ -67,9 +78,14 @@ export class SerialDriver implements Sensor {
   private problem: Diagnosis | undefined;
   /** How specific `problem` is, from 0 to 2. */
   private problemRank = 0;
-  /** When each kind was last refused. Good lines of other kinds must not hide that. */
-  private readonly refusedMs = new Map<Kind, Millis>();
+  /**
+   * When a value of each kind was last refused because it had no unit. Good humidity lines must not
+   * hide that the temperature is being refused.
+   */
+  private readonly missingUnitAtMs = new Map<Kind, Millis>();
+  /** Receives the readings. It is undefined while the driver is stopped. */
   private emit: ((reading: Reading) => void) | undefined;
+  /** Is told when people pass through a door, if the board counts them. */
   private passageListener: ((passage: Passage) => void) | undefined;
 
   constructor(
@@ -123,22 +139,23 @@ export class SerialDriver implements Sensor {
         },
         closed: (reason) => {
           lostReason = reason;
+          // If `open` hasn't returned yet, the check of `lostReason` below reports the failure.
           if (this.stream === undefined) return;
           this.stream = undefined;
-          this.fail(reason);
+          this.failAndReopenLater(reason);
         },
       });
-      if (lostReason !== undefined) return this.fail(lostReason);
+      if (lostReason !== undefined) return this.failAndReopenLater(lostReason);
 
       this.stream = stream;
       if (this.emit === undefined) return;
-      this.cancelTimer = this.deps.timers.set(PORT_STEADY_MS, () => this.onSteady());
+      this.cancelTimer = this.deps.timers.set(PORT_STEADY_MS, () => this.onPortStayedOpen());
     } catch (error) {
-      this.fail(diagnosisOfError(error));
+      this.failAndReopenLater(diagnosisOfError(error));
     }
   }
 
-  private onSteady(): void {
+  private onPortStayedOpen(): void {
     this.portHealth.works();
     this.cancelTimer = this.deps.timers.set(SILENCE_MS_MAX, () => {
       if (this.lastReadingMs !== undefined || this.problem !== undefined) return;
@@ -146,7 +163,7 @@ export class SerialDriver implements Sensor {
     });
   }
 
-  private fail(reason: Diagnosis): void {
+  private failAndReopenLater(reason: Diagnosis): void {
     this.cancelTimer?.();
     if (this.emit === undefined) return;
 
@@ -181,8 +198,8 @@ export class SerialDriver implements Sensor {
 
     const nowMs = this.deps.clock.monotonicMs();
     this.lastReadingMs = nowMs;
-    for (const { kind } of line.readings) this.refusedMs.delete(kind);
-    if ([...this.refusedMs.values()].every((atMs) => nowMs - atMs > REFUSED_MS)) {
+    for (const { kind } of line.readings) this.missingUnitAtMs.delete(kind);
+    if ([...this.missingUnitAtMs.values()].every((atMs) => nowMs - atMs > REFUSED_MS)) {
       this.problem = undefined;
       this.lineHealth.works();
     }
@@ -194,17 +211,20 @@ export class SerialDriver implements Sensor {
   private refuse(error: LineError, text: string): void {
     const { code, kind, diagnosis } = error;
     const nowMs = this.deps.clock.monotonicMs();
-    // Sketches print other things between their readings, such as the altitude or a row of dashes.
+    // Boards print other things between their readings, such as the altitude or a row of dashes.
     if (isOtherText(error) && nowMs - (this.lastReadingMs ?? -Infinity) < REFUSED_MS) return;
 
     // Keep the most specific problem. An error in a value matters more than an unknown greeting.
+    // Clearing `problem` makes `skip` store this line's error in its place.
     const rank = rankBySpecificity(error);
     if (this.problem === undefined || rank > this.problemRank) {
       this.problem = undefined;
       this.problemRank = rank;
     }
 
-    if (code === "line-needs-unit" && kind && !isOftenRaw(kind)) this.refusedMs.set(kind, nowMs);
+    // Light and sound are exempt, because boards often use these names for raw numbers.
+    if (code === "line-needs-unit" && kind && !isOftenRaw(kind))
+      this.missingUnitAtMs.set(kind, nowMs);
     this.skip(diagnosis, text);
   }
 

@@ -40,8 +40,8 @@ const HEAT_LAG_MS = 25 * MINUTE_MS;
 const STAY_MS = 7 * MINUTE_MS;
 const ABSENCE_MS = 5 * MINUTE_MS;
 /** A short activity cycle on top of the daily one, so that there is activity at night too. */
-const SHORT_DAY_MS = 20 * MINUTE_MS;
-const SHORT_DAY_SHARE = 0.35;
+const SHORT_CYCLE_MS = 20 * MINUTE_MS;
+const NIGHT_ACTIVITY_MAX = 0.35;
 /** The longest step of the simulation, and the number of steps in one call. */
 const STEP_MS_MAX = 30 * SECOND_MS;
 const STEPS_COUNT_MAX = 240;
@@ -72,7 +72,7 @@ export class SimulatedRoom {
   private co2 = CO2_OUTSIDE_PPM;
   private bodyHeatDegC = 0;
   /** How much heating and cooling have changed the temperature, in °C. */
-  private influence = 0;
+  private influenceDegC = 0;
   /** A slow random variation from -2 to 2, which affects the temperature and the humidity. */
   private drift = 0;
 
@@ -93,12 +93,13 @@ export class SimulatedRoom {
       (sum, influence) => sum + (INFLUENCES_DEGC[influence] ?? 0),
       0,
     );
-    this.influence +=
-      (steadyInfluence - this.influence) * (1 - Math.exp(-spanMs / INFLUENCE_LAG_MS));
+    this.influenceDegC +=
+      (steadyInfluence - this.influenceDegC) * (1 - Math.exp(-spanMs / INFLUENCE_LAG_MS));
 
     const steadyHeat = people * HEAT_PER_PERSON_DEGC;
     this.bodyHeatDegC += (steadyHeat - this.bodyHeatDegC) * (1 - Math.exp(-spanMs / HEAT_LAG_MS));
 
+    // The drift is a random walk that is pulled back towards zero.
     const hours = spanMs / HOUR_MS;
     this.drift += -this.drift * Math.min(1, hours) + 0.5 * Math.sqrt(hours) * this.noise();
     this.drift = Math.max(-2, Math.min(2, this.drift));
@@ -140,7 +141,7 @@ export class SimulatedRoom {
       this.traits.warmth +
       dailySwingDegC +
       this.bodyHeatDegC +
-      this.influence +
+      this.influenceDegC +
       0.3 * this.drift
     );
   }
@@ -148,6 +149,7 @@ export class SimulatedRoom {
   /** Returns a roughly normally distributed number from -3 to 3 (Irwin-Hall distribution). */
   private noise(): number {
     let sum = 0;
+    // Add up three uniform random numbers from -1 to 1.
     for (let draw = 0; draw < 3; draw++) sum += jittered(this.random, 1, 1) - 1;
     return sum;
   }
@@ -192,10 +194,10 @@ export class SimulatedOffice {
 
   /** How busy the room is, from 0 to 1. */
   private activity(hour: number, elapsedMs: Millis): number {
-    const turn = elapsedMs / SHORT_DAY_MS + this.phase;
+    const turn = elapsedMs / SHORT_CYCLE_MS + this.phase;
     const shortCycle = (1 + Math.sin(turn * 2 * Math.PI)) / 2;
     const dailyCycle = officeHours(hour);
-    return Math.max(SHORT_DAY_SHARE * shortCycle, dailyCycle * (0.4 + 0.6 * shortCycle)) + 0.02;
+    return Math.max(NIGHT_ACTIVITY_MAX * shortCycle, dailyCycle * (0.4 + 0.6 * shortCycle)) + 0.02;
   }
 }
 

@@ -16,12 +16,14 @@ const FIELDS = [
   ["voc", "tvocIndex"],
 ] as const;
 
+/** The monitor's serial number is its MAC address, and `wifi` is its signal strength. */
 const measuresSchema = v.looseObject({ serialno: reportedMac, wifi: v.optional(v.number()) });
 
 async function measure(address: string, deps: Pick<LanDeps, "request"> = {}) {
   const reply = await askDevice({ url: `http://${address}/measures/current` }, deps);
   const measures = parseJsonReply(address, reply, measuresSchema);
   const values = FIELDS.flatMap(([kind, field]) => {
+    // Prefer the value that the firmware has corrected, such as `atmpCompensated`.
     const value = measures[`${field}Compensated`] ?? measures[field];
     return typeof value === "number" ? { kind, value } : [];
   });
@@ -29,6 +31,7 @@ async function measure(address: string, deps: Pick<LanDeps, "request"> = {}) {
 }
 
 export function airGradient(config: BaseConfig & LanConfig, deps: LanDeps) {
+  // `PlugFinder` isn't only for plugs. It finds a device's current IP address by its MAC address.
   const finder = new PlugFinder(config, deps);
   return createPollingDriver(config, deps, () => finder.find((address) => measure(address, deps)));
 }

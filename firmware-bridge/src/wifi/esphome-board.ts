@@ -96,10 +96,11 @@ export class Board {
       metrics: { increment, timing: ignore, gauge: ignore },
     });
 
-    // Subtract state changes from the frame count, except for each entity's first state.
+    // `increment` counts every frame, so undo that for ordinary state changes. Each entity's first
+    // state stays counted, which limits the number of entities.
     const reportedEntityKeys = new Set<number>();
     let changesThisSecond = 0;
-    const startSecond = () => {
+    const resetChangeCount = () => {
       changesThisSecond = 0;
     };
     client.on("telemetry", ({ key }) => {
@@ -108,7 +109,7 @@ export class Board {
         return;
       }
 
-      if (changesThisSecond === 0) timers.set(SECOND_MS, startSecond);
+      if (changesThisSecond === 0) timers.set(SECOND_MS, resetChangeCount);
       if (++changesThisSecond <= CHANGES_PER_SECOND_MAX) frames.count--;
     });
 

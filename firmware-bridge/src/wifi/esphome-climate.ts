@@ -14,7 +14,10 @@ import { type SetpointScale, toCelsius } from "../actuators/setpoint-scale.ts";
 import { rounded } from "../sensors/filters/filter-stages.ts";
 import type { Board } from "./esphome-board.ts";
 
-/** The names of the setpoint fields, for a unit with two setpoints and for a unit with one. */
+/**
+ * The names of the setpoint fields. An air conditioner has either one setpoint, or a "range" with
+ * separate setpoints for cooling and heating.
+ */
 const RANGE_FIELDS = { cooling: "targetTemperatureHigh", heating: "targetTemperatureLow" } as const;
 const SINGLE_FIELDS = { cooling: "targetTemperature", heating: "targetTemperature" } as const;
 
@@ -53,6 +56,7 @@ export function climateEntityOf(board: Board, objectId: string): ClimateEntity {
     async send({ setpoints, ...mode }: UnitCommand) {
       const targets = Object.fromEntries(setpoints.map(([job, value]) => [fields[job], value]));
       board.client.command(id, { ...mode, ...targets });
+      // Give the board up to a second to report its new state.
       await board.waitFor(() => board.client.latest(id) !== state);
     },
   };

@@ -1,5 +1,8 @@
 // The drivers for the sensors, switches and air conditioners on ESPHome boards, and the probe that
 // discovers them. `esphome-board.ts` handles the connection itself.
+//
+// ESPHome calls each sensor or switch of a board an entity. A value's `part` is its entity's name,
+// which tells several values of the same kind apart.
 
 import { type Entity, entityId } from "esphome-client";
 import { diagnose } from "#base/problems/diagnoses";
@@ -36,6 +39,7 @@ type StateListener = (board: Board, key: number) => void;
 class SharedBoard {
   private static readonly instances = new Map<string, SharedBoard>();
   private readonly listeners = new Set<StateListener>();
+  /** Finds the board by its MAC address, because its IP address can change. */
   private readonly finder: PlugFinder;
   private board: Promise<Board> | undefined;
 
@@ -105,11 +109,13 @@ function pickSensors(board: Board, chosen: ChosenChannels = {}) {
     const unit = "unitOfMeasurement" in entity ? entity.unitOfMeasurement : undefined;
     const isDiagnostic = hasCategory(entity);
     const meaning = interpretEntity({ component, name, deviceClass, unit, isDiagnostic });
+    // `roomKey` isn't only for rooms. It turns any name into a form such as "desk-temperature".
     const part = roomKey(name);
     return meaning ? { ...meaning, entity, name: part, part: part.slice(-PART_LENGTH_MAX) } : [];
   });
 
-  // An air conditioner's thermometer may be outdoors, so it is only used if someone chooses it.
+  // An air conditioner's thermometer may be outdoors. The empty name selects no thermometer, unless
+  // the user has chosen one.
   const defaults = airConditionersOf(board).length > 0 ? { temperature: "" } : {};
   const { picked, choices } = pickAmbient(supported, { ...defaults, ...chosen });
   return { sensors: withNeededParts(picked), choices };
@@ -124,8 +130,8 @@ function buildMessage(
   ageOf = (_: Entity): Millis => 0,
 ): DeviceMessage {
   const measurements = sensors.flatMap(({ kind, part, entity, convert }) => {
-    // Report a binary sensor without a state as failed. Otherwise, its previous state would stay
-    // valid for as long as the board responds.
+    // NaN reports a binary sensor without a state as failed. Otherwise, its previous state would
+    // stay valid for as long as the board responds. A numeric "sensor" without a state is skipped.
     const state = board.stateOf(entity) ?? (entity.type === "sensor" ? undefined : Number.NaN);
     if (state === undefined) return [];
 
@@ -150,8 +156,9 @@ function buildMessage(
 /** Reports motion, contacts and leaks at once, and the other values at the interval. */
 export function esphomeSensor(config: BaseConfig & LanConfig, deps: LanDeps): WirelessDriver {
   let link: ReturnType<typeof SharedBoard.open>;
-  // Track when each value was measured. A board keeps the last state of a dead sensor, and sends it
-  // on every new connection, so a state isn't necessarily fresh.
+  // Track when each entity's value was measured. A board keeps the last state of a dead sensor, and
+  // sends it on every new connection. So the time only advances when a poll finds a different
+  // state, or when the listener below receives an update.
   let measured = new Map<number, { readonly state: number | undefined; readonly atMs: Millis }>();
   const polled = createPollingDriver(config, deps, async () => {
     const board = await link.reach();

@@ -8,13 +8,13 @@ import { withDefault } from "#base/settings/schema-values";
 import { discoveredMac, lanAddress, macDigits } from "../discoverable.ts";
 import { channels, mountedOn, platform } from "../sensors/platform.ts";
 
-const ADDRESS_ALLOWED = suchAs("a host name or address without http://,", "192.168.1.50");
-const MAC_ALLOWED = suchAs("a MAC address", "a8:03:2a:be:54:dc");
+const ADDRESS_ERROR = suchAs("a host name or address without http://,", "192.168.1.50");
+const MAC_ERROR = suchAs("a MAC address", "a8:03:2a:be:54:dc");
 
 export const lanSettings = {
   address: v.pipe(
-    v.string(ADDRESS_ALLOWED),
-    v.regex(/^(?:\[[0-9a-fA-F:.]+\]|[\w.-]+)(?::\d{1,5})?$/, ADDRESS_ALLOWED),
+    v.string(ADDRESS_ERROR),
+    v.regex(/^(?:\[[0-9a-fA-F:.]+\]|[\w.-]+)(?::\d{1,5})?$/, ADDRESS_ERROR),
     v.description(
       "The device's IP address or host name. If its IP address changes, the Pis find the " +
         "new address automatically.",
@@ -22,8 +22,8 @@ export const lanSettings = {
     v.examples(["192.168.1.50"]),
   ),
   mac: v.pipe(
-    v.string(MAC_ALLOWED),
-    v.check((value) => parseMac(value) !== undefined, MAC_ALLOWED),
+    v.string(MAC_ERROR),
+    v.check((value) => parseMac(value) !== undefined, MAC_ERROR),
     v.description("The device's MAC address."),
     v.examples(["a8:03:2a:be:54:dc"]),
   ),
@@ -32,6 +32,10 @@ export const lanSettings = {
 /** The settings of a discovered Wi-Fi device, whose address must be on a private network. */
 export const discoveredInLan = { mac: discoveredMac, address: lanAddress };
 
+/**
+ * `reach: "network"` means that one Pi connects to the device. `discoverable` defines the settings
+ * and the ID with which a device is offered when a Pi finds it on the network.
+ */
 export const WIFI_SENSORS = {
   esphome: platform({
     description: "A sensor that runs ESPHome.",

@@ -25,14 +25,20 @@ export const describeSleepingDevice = (name: string): Probed => ({
 
 const RETRY_MS = 5 * SECOND_MS;
 
-/** Creates a driver that calls `ask` at each interval. A value that disappears counts as failed. */
+/**
+ * Creates a driver that calls `ask` at each interval, and passes the values or the failure to its
+ * listener, `reception`. A value that disappears is reported once as NaN, which marks it as failed.
+ */
 export function createPollingDriver(
   { updateIntervalMs }: BaseConfig,
   { timers }: Pick<SensorDeps, "timers">,
   ask: () => Promise<DeviceMessage>,
 ): WirelessDriver {
+  // If the device has several values of one kind, these are the alternatives that the user can
+  // choose from.
   let choices: DeviceMessage["choices"];
   return {
+    // The device counts as silent after this long without a message.
     silenceMs: updateIntervalMs + SILENCE_MS.polled,
     choices: () => choices,
     listen(reception) {
@@ -68,7 +74,10 @@ export function createPollingDriver(
   };
 }
 
-/** Clears `part` where it isn't needed, which is on a value that is the only one of its kind. */
+/**
+ * A `part` is a name that tells several values of the same kind apart. This clears it on each value
+ * that is the only one of its kind.
+ */
 export function withNeededParts<
   T extends { readonly kind: string; readonly part?: string | undefined },
 >(values: readonly T[]): readonly T[] {

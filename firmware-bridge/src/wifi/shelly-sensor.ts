@@ -87,6 +87,8 @@ function extractValues(status: Status, chosen: ChosenChannels = {}) {
   const named = measurements
     .slice(0, VALUES_MAX)
     .map((measurement) => ({ ...measurement, name: measurement.part }));
+  // Of several thermometers or humidity sensors, only one is used, but all meters are kept. A value
+  // then only keeps its `part` if there are others of its kind.
   const { picked, choices } = pickAmbient(named, chosen);
   const values = withNeededParts(picked.map(({ name: _, ...measurement }) => measurement));
   return { values, choices, isEmpty: measurements.length === 0 };
@@ -113,11 +115,13 @@ export function shellySensor(config: BaseConfig & LanConfig, deps: LanDeps) {
 /** Lists a Shelly's relays and sensors without a login. Rejects if no Shelly answers. */
 export async function probeShelly(address: string, deps: LanDeps): Promise<readonly Probed[]> {
   const shelly = new ShellyClient({ address }, deps);
+  // The generations use different fields for the model and for the password protection.
   const { mac, gen, app, type, auth, auth_en, ...info } = await shelly.identify();
   const name = `Shelly ${app ?? type ?? "plug"}`;
   const needsPassword = auth === true || auth_en === true;
 
-  // Don't query a locked device, because each rejected request uses up one of its few login nonces.
+  // Don't query a locked device. Each rejected request makes it issue a login challenge (a nonce),
+  // and it only has a few of those.
   const status = needsPassword ? {} : await fetchStatus(shelly, gen);
   if (info.sleep_mode || fieldOf(status, "sys.wakeup_period"))
     return [describeSleepingDevice(name)];

@@ -18,9 +18,12 @@ export interface ChannelChoice {
 
 export interface NamedChannel {
   readonly kind: string;
-  /** A name that is valid according to `isName`. */
+  /** The channel's name, such as `lab_temperature`. */
   readonly name: string;
-  /** Set if we can't read this channel. It is listed so that no other one silently replaces it. */
+  /**
+   * Set if we can't read this channel. It is never picked, but can still be the main channel. The
+   * user is then asked to choose, so that a secondary channel doesn't silently replace it.
+   */
   readonly isUnread?: boolean;
 }
 
@@ -64,6 +67,7 @@ export function pickChannels<T extends NamedChannel>(
     const wanted = chosen[kind] ?? byDefault?.name;
     const used = readable.find(({ name }) => name === wanted);
     if (used !== undefined) picked.push(used);
+    // If the only readable channel is in use, the user has nothing to choose.
     if (used !== undefined && readable.length === 1) continue;
     choices.push({ kind, names: readable.map(({ name }) => name), used: used?.name });
   }

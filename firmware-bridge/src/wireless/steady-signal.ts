@@ -14,7 +14,10 @@ const SAMPLES_MIN = 4;
 /** A signal in whole dBm that changes only when it has differed by a step for a minute. */
 export class SteadySignal {
   value: number | undefined;
-  /** The latest samples, which all differ from the value in the same direction. */
+  /**
+   * Sums up how far the latest samples were from `value`. It only covers an unbroken series of
+   * samples that were all at least a step above it, or all at least a step below it.
+   */
   private drift: { readonly sinceMs: Millis; sum: number; count: number } | undefined;
 
   add(sample: number | undefined, nowMs: Millis): void {

@@ -3,7 +3,8 @@
 // device has gone silent.
 //
 // A "slow" kind of reading changes gradually, like temperature. Other kinds, like motion, are
-// events.
+// events. A "channel" is one kind of reading from one part of a device. Several Pis can listen to
+// the same device, and are called its "listeners".
 
 import { type Fault, fault } from "#base/problems/fault";
 import { isSlowKind } from "#base/readings/kind";
@@ -40,7 +41,10 @@ export interface WirelessDriver {
   readonly hasOnlySlowKinds?: boolean;
   /** True if the device has declared itself offline, which a new listener may not find out. */
   readonly isSignedOff?: boolean;
-  /** The kinds of which the device has several values. Undefined until it has described them. */
+  /**
+   * Returns the kinds for which the device has several values, such as two temperatures, so that
+   * the user can choose one. Undefined until the device has described its values.
+   */
   choices?(): SensorStatus["choices"];
   /** Returns the fault to report for a silent device, if the receiver may be the cause. */
   explainSilence?(): Fault | undefined;
@@ -177,12 +181,14 @@ export class WirelessSensor implements Sensor {
       this.extendStreak(key, nowMs);
     }
 
-    if (this.period.cost <= MESSAGES_MAX) return this.report();
+    if (this.period.cost <= MESSAGES_MAX) return this.emitWaitingValues();
     this.lastThrottledMs = nowMs;
-    this.cancelWait ??= this.deps.timers.set(this.period.endsMs - nowMs, () => this.report());
+    this.cancelWait ??= this.deps.timers.set(this.period.endsMs - nowMs, () =>
+      this.emitWaitingValues(),
+    );
   }
 
-  private report(): void {
+  private emitWaitingValues(): void {
     this.cancelWait?.();
     this.cancelWait = undefined;
     for (const channel of this.values.values()) {
@@ -202,14 +208,18 @@ export class WirelessSensor implements Sensor {
     else this.streaks.set(key, { firstMs: nowMs, lastMs: nowMs });
   }
 
-  /** Every value must be frequent, because a new listener would wait a long time for a rare one. */
+  /**
+   * Whether the device sends often enough for a single listener (see `FREQUENT`). That must hold
+   * for each of its values, because a Pi that takes over would wait a long time for a rare one.
+   */
   private isFrequent(): boolean {
     if (this.driver.hasOnlySlowKinds !== true || this.streaks.size === 0) return false;
 
     const streaks = [...this.streaks.values()];
     if (streaks.some(({ firstMs, lastMs }) => lastMs - firstMs < FREQUENT.forMs)) return false;
-    // Stay the only listener. Other Pis would assume that the device is alive, and repeat its
-    // values.
+
+    // A device that has declared itself offline still counts as frequent, so that this Pi stays its
+    // only listener. New listeners would assume that the device is alive, and repeat its values.
     if (this.driver.isSignedOff === true) return true;
 
     const nowMs = this.nowMs();

@@ -11,7 +11,9 @@ interface PageHost {
   readonly api: readonly string[];
 }
 
-/** The facts about the office that decide who may do what. `node` provides them. */
+/**
+ * The facts about the office that decide who may do what. `daemon/access-facts.ts` provides them.
+ */
 export interface AccessFacts {
   /** Returns a sender's identity and rights, or an error that says why its token was rejected. */
   callerOf(sender: RequestSender): Result<Caller>;

@@ -167,6 +167,8 @@ export class Authorizer {
 
     const address = remoteAddressOf(socket);
     if (isLoopback(address)) return "machine";
+    // The office's networks are those that this Pi is on, and the further ones in the setting
+    // `access.networks`.
     const isInside =
       this.ownNetworkSockets.has(socket) || this.options.facts.isInFurtherNetwork(address);
     return isInside ? "office" : "elsewhere";
@@ -186,7 +188,11 @@ function whyNoVisitor(incoming: IncomingMessage): string {
   return isOnOwnLan(address) ? outside : outside + OTHER_NETWORK;
 }
 
-/** Returns the token from `Authorization: Bearer`, or from the subprotocol of a live socket. */
+/**
+ * Returns the token from `Authorization: Bearer`, or from the subprotocol of a live socket. A
+ * malformed `Authorization` header gives "", which counts as an invalid token instead of a missing
+ * one.
+ */
 function bearerOf(headers: IncomingHttpHeaders): string | undefined {
   const { authorization } = headers;
   if (authorization !== undefined) return /^Bearer +(\S+)$/i.exec(authorization)?.[1] ?? "";

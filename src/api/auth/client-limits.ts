@@ -8,14 +8,14 @@ import { TokenBucket } from "#base/token-bucket";
 import { CLIENTS_MAX, type Client, type Clients } from "./clients.ts";
 import { Quotas } from "./quotas.ts";
 
-/** This is enough for the live socket of every dashboard, and for two more connections each. */
+/** This is enough for every open dashboard to have its WebSocket and two more connections. */
 export const CONNECTIONS_MAX = 768;
 /** This is more than a dashboard, a script and Prometheus need together. */
 export const REQUESTS_PER_SECOND = 50;
 /** All dashboards behind one router must be able to reconnect at once. */
 export const REQUESTS_BURST_MAX = 500;
 
-/** Programs on this Pi have their own connections, and can send any number of requests. */
+/** Programs on this Pi have a separate quota of connections, and no limit on their requests. */
 export class ClientLimits {
   refused = { connections: 0, requests: 0 };
   private readonly networkQuotas = new Quotas(CONNECTIONS_MAX);
@@ -31,23 +31,27 @@ export class ClientLimits {
     readonly clients: Clients,
   ) {}
 
-  /** Counts a connection until it closes. Returns false if there is no place for it. */
+  /**
+   * Counts a connection until it closes, or returns false to refuse it. If the quota is used up,
+   * the client with the most connections loses its oldest one to a client with fewer.
+   */
   countConnection(socket: Socket): boolean {
     const client = this.clients.identifyConnection(socket);
     const quotas = client.isLocal ? this.localQuotas : this.networkQuotas;
-    const place = { client, end: () => socket.destroy() };
-    if (!quotas.take(place)) {
+    const connection = { client, end: () => socket.destroy() };
+    if (!quotas.take(connection)) {
       this.refused.connections += 1;
       return false;
     }
 
-    socket.once("close", () => quotas.leave(place));
+    socket.once("close", () => quotas.leave(connection));
     return true;
   }
 
   /**
    * Returns false if a new HTTPS connection exceeds the client's rate limit. A TLS handshake costs
-   * more than most requests, so it counts as one, except for a proxy.
+   * more than most requests, so it counts as one. This Pi and trusted proxies (`mayForward`) are
+   * exempt.
    */
   countHandshake(socket: Socket): boolean {
     const { clients } = this;
@@ -60,6 +64,7 @@ export class ClientLimits {
 
     const bucket =
       this.buckets.get(key) ?? new TokenBucket(REQUESTS_PER_SECOND, REQUESTS_BURST_MAX);
+    // If there are too many clients, this also forgets the one that has been quiet for longest.
     setNewest(this.buckets, key, bucket, CLIENTS_MAX);
     if (bucket.take(1, this.clock.monotonicMs())) return true;
 

@@ -19,11 +19,13 @@ const UNKNOWN_ADDRESS = "0.0.0.0";
 
 /** The computer that a request counts for. It never decides what the request is allowed to do. */
 export interface Client {
-  /** The client's IP address. It is undefined for the socket file. */
+  /** The client's IP address. It is undefined for a command that uses this Pi's Unix socket. */
   readonly address: string | undefined;
   /** Identifies the client in all limits. */
   readonly key: string;
-  /** The client's IPv6 network, in which one computer can pose as many clients, or else `key`. */
+  /**
+   * For IPv6, the /64 network, in which one computer can pose as many clients. Otherwise, `key`.
+   */
   readonly network: string;
   /** Whether the client is a program on this Pi. */
   readonly isLocal: boolean;
@@ -57,6 +59,7 @@ export class Clients {
     const { address = "", isLocal } = client;
     if (isLocal || !isIPv6(address)) return client;
 
+    // A computer can keep changing its IPv6 address, so identify it by its MAC address if possible.
     const mac = this.macs.get(address) ?? this.facts.findMac(address);
     setNewest(this.macs, address, mac, CLIENTS_MAX);
     return { ...client, key: (await mac) ?? client.key };
@@ -72,7 +75,8 @@ export class Clients {
     const isLocal = isLoopback(address);
     if (!isIPv6(address)) return { address, key: address, network: address, isLocal };
 
-    // Colleagues share an IPv6 network, whereas a network outside the office counts as one client.
+    // In the office, colleagues share one IPv6 network, so each address is a client. That includes
+    // the "further" networks in `access.networks`. Any other network counts as a single client.
     const network = firstAddress(address, IPV6_PREFIX_BITS) ?? address;
     const isInOffice = isOnOwnNetwork(address) || this.facts.isInFurtherNetwork(address);
     return { address, key: isInOffice ? address : network, network, isLocal };
@@ -84,7 +88,8 @@ export class Clients {
    */
   private readForwardedAddress(incoming: IncomingMessage): string | undefined {
     if (!this.mayForward(incoming.socket)) return undefined;
-    // A proxy that isn't configured at all passes on whatever header the client has sent.
+    // nginx's plain `proxy_pass`, which is recognised by its use of HTTP/1.0, passes on whatever
+    // header the client has sent. The header can't be trusted then.
     if (mayBePlainProxy(incoming)) return UNKNOWN_ADDRESS;
 
     const header = String(incoming.headers["x-forwarded-for"] ?? "");

@@ -56,6 +56,7 @@ export function isOwnHost(header: string, ownNames: OwnNames, extra: readonly st
     return true;
   if (name === ownNames.hostName || ownNames.dnsNames.includes(name)) return true;
 
+  // Finally, accept forms of this machine's name such as "lab-pi", "lab-pi-2" and "lab-pi.local".
   const [shortName = ""] = ownNames.hostName.split(".");
   const [label = "", ...rest] = name.split(".");
   const domain = rest.join(".");
@@ -65,8 +66,9 @@ export function isOwnHost(header: string, ownNames: OwnNames, extra: readonly st
 }
 
 /**
- * Whether a request uses this machine's MagicDNS name, and arrived through Tailscale, either at its
- * Tailscale address or from `tailscale serve`. The Pi doesn't need to know its tailnet's name.
+ * Whether a request uses this machine's name in a tailnet (a Tailscale VPN), such as
+ * `lab-pi.example.ts.net`, and arrived through Tailscale. It can arrive at the Pi's Tailscale
+ * address, or from the local proxy `tailscale serve`. Any tailnet's name is accepted.
  *
  * Anyone can publish a website under such a name with Tailscale Funnel. That is harmless, because
  * only Tailscale decides where the name points, and we still reject the name at the Pi's address on
@@ -76,10 +78,11 @@ export function isOwnTailnetHost(
   { headers, socket }: IncomingMessage,
   ownNames: OwnNames,
 ): boolean {
-  const isServed = isLoopback(socket.remoteAddress) && headers["x-forwarded-for"] !== undefined;
+  const isFromLocalProxy =
+    isLoopback(socket.remoteAddress) && headers["x-forwarded-for"] !== undefined;
   const [shortName = ""] = ownNames.hostName.split(".");
   const name = parseHost(headers.host ?? "")?.name ?? "";
-  return (isServed || isOverTailnet(socket)) && isTailnetNameOf(name, shortName);
+  return (isFromLocalProxy || isOverTailnet(socket)) && isTailnetNameOf(name, shortName);
 }
 
 /** Whether a connection came to this machine's address in a tailnet. */

@@ -3,8 +3,11 @@
 import { groupBy } from "#base/group-by";
 import type { Client } from "./clients.ts";
 
-/** A browser opens this many connections. A client with more can't evict a smaller client. */
-const FEW_PLACES = 6;
+/**
+ * A browser opens this many connections. A client that has more is only compared with other
+ * clients, and gets no second chance through the comparison of networks.
+ */
+const BROWSER_CONNECTIONS = 6;
 
 /** A connection that takes one of a limited number of places. */
 export interface Place {
@@ -27,7 +30,10 @@ export class Quotas {
     return this.places.size >= this.max;
   }
 
-  /** Returns false if all places are taken and the client already has its share. */
+  /**
+   * Admits a connection, and closes another one if that is needed to make room. Returns false if
+   * all places are taken and the client already has its share.
+   */
   take(place: Place): boolean {
     if (this.isFull) {
       const evicted = this.chooseEviction(place.client);
@@ -49,7 +55,8 @@ export class Quotas {
   /** Returns the place to take away in favour of a client, or undefined to refuse that client. */
   private chooseEviction(newcomer: Client): Place | undefined {
     const places = [...this.places];
-    // Comparing networks catches a computer that uses another IPv6 address for each connection.
+    // First count the places of each client (`key`). If that finds no one to evict, count them for
+    // each IPv6 network, which catches a computer that uses another address for each connection.
     for (const field of ["key", "network"] as const) {
       const shares = groupBy(places, ({ client }) => client[field]);
       const newcomerPlaces = shares.get(newcomer[field]) ?? [];
@@ -57,7 +64,7 @@ export class Quotas {
 
       // With a difference of only one place, an eviction would just swap the two shares.
       if (largest.length > newcomerPlaces.length + 1) return largest[0];
-      if (newcomerPlaces.length > FEW_PLACES) return undefined;
+      if (newcomerPlaces.length > BROWSER_CONNECTIONS) return undefined;
     }
     return undefined;
   }

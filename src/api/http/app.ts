@@ -81,6 +81,7 @@ export class ApiApp implements RunningApi {
     fastify.addHook("onRequest", async (request, reply) => {
       await checkRate(reply, this.limits);
       checkHost(reply, this.ownNames.current(), this.officeNames().hosts);
+      // Refuse an absolute URL, which would contain a second, unchecked host name.
       checkTarget(request);
       if (options.isRemoved?.()) return sendRemovalNotice(reply);
 
@@ -88,10 +89,11 @@ export class ApiApp implements RunningApi {
       // instead.
       if (request.is404) refuseUnknownRoute(request, reply);
 
+      // While the node is starting, the gate holds requests back until the features are running.
       return options.gate?.pass();
     });
     fastify.addHook("onResponse", async (request, reply) => {
-      this.count(request.routeOptions.config.operationPath ?? "none", reply.statusCode);
+      this.countResponse(request.routeOptions.config.operationPath ?? "none", reply.statusCode);
     });
 
     for (const route of this.routes) {
@@ -103,6 +105,10 @@ export class ApiApp implements RunningApi {
     await fastify.ready();
   }
 
+  /**
+   * Runs an operation for an already identified caller without an HTTP request, and returns its
+   * document. Throws `Refused`.
+   */
   async callAs(caller: Caller, method: string, url: string, body?: object): Promise<unknown> {
     const { context } = this.options;
     const { route, params, query } = findOperation(context.features, method, url);
@@ -126,14 +132,14 @@ export class ApiApp implements RunningApi {
 
         const client = await this.limits.clients.identify(request.raw);
         this.live.reserve(request.socket, client);
-        // Wait for our turn in the queue. `wsHandler` runs next, and uses it to compute the
-        // snapshot.
+        // `wsHandler` runs next, and computes a snapshot of the office for the new client. Queueing
+        // an empty task makes that work wait for its turn, like any other read.
         await this.queue.run({ clientKey: client.key, lane: "read" }, async () => {});
       },
       wsHandler: (socket, request) => {
         const caller = callerOf(request);
         const isStillValid = () => this.authorizer.isUnchanged(caller, request.raw);
-        this.count(LIVE_PATH, 101);
+        this.countResponse(LIVE_PATH, 101);
         try {
           this.live.addReader(socket, audienceOf(caller), isStillValid);
         } catch (error) {
@@ -165,7 +171,7 @@ export class ApiApp implements RunningApi {
     return { hosts: [...hosts, ...facts.hostNames()], domains, facts };
   }
 
-  private count(route: string, status: number): void {
+  private countResponse(route: string, status: number): void {
     const key = `${status} ${route}`;
     const { labels = { route, status: String(status) }, value = 0 } = this.counts.get(key) ?? {};
     this.counts.set(key, { labels, value: value + 1 });

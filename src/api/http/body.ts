@@ -20,8 +20,9 @@ function bytesOf({ body }: FastifyRequest): Uint8Array {
 }
 
 /**
- * Parses a JSON body, or passes another type of body to the operation's `bodyOfText`. Throws
- * `Refused` with status 415 for an unsupported type, or 400 for invalid content.
+ * Parses a JSON body. If the operation also accepts plain text, any other body goes to its
+ * converter, `bodyOfText`. Throws `Refused` with status 415 for an unsupported type, or 400 for
+ * invalid content.
  */
 export function parseBody(request: FastifyRequest, { bodyOfText }: Operation): unknown {
   const isJson = /^application\/(?:[\w.-]+\+)?json$/.test(request.mediaType ?? "");
@@ -44,7 +45,8 @@ export function parseBody(request: FastifyRequest, { bodyOfText }: Operation): u
   try {
     return JSON.parse(text);
   } catch (error) {
-    // The parser's message can quote the body, which may contain a password.
+    // Only pass on the position. The parser's message can quote the body, which may contain a
+    // password.
     const [place = ""] = / at position \d+/.exec((error as Error).message) ?? [];
     throw new Refused(
       400,

@@ -25,7 +25,10 @@ export async function checkRate(reply: FastifyReply, limits: ClientLimits): Prom
   throw new Refused(429, refusal("address-rate-limit"));
 }
 
-/** Rejects unknown host names, to stop DNS rebinding. `hosts` are the names that all Pis accept. */
+/**
+ * Rejects unknown host names. This stops DNS rebinding, in which a website points its own name at a
+ * Pi to read the API through a visitor's browser. `hosts` are the names that all Pis accept.
+ */
 export function checkHost(reply: FastifyReply, ownNames: OwnNames, hosts: readonly string[]): void {
   const { httpVersion, headersDistinct } = reply.request.raw;
   const [host, ...further] = headersDistinct.host ?? [];
@@ -42,6 +45,7 @@ export function checkHost(reply: FastifyReply, ownNames: OwnNames, hosts: readon
   if (!isOwnHost(host, ownNames, hosts)) throw new Refused(421, UNKNOWN_HOST);
 }
 
+/** Checks that the request is for a path, and that a WebSocket is only opened at `LIVE_PATH`. */
 export function checkTarget(request: FastifyRequest): void {
   // An absolute URL would contain a second host name, which we haven't checked.
   if (!request.url.startsWith("/"))

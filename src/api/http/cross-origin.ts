@@ -20,6 +20,7 @@ export interface OfficeNames {
   readonly hosts: readonly string[];
   /** The search domains of this Pi. */
   readonly domains: readonly string[];
+  /** `facts.pageHosts()` lists each Pi's `name`, and the URLs at which it serves the `api`. */
   readonly facts: ApiOptions["facts"];
 }
 
@@ -55,6 +56,8 @@ export async function addCrossOriginRules(
       const isPlainRead = (method === "GET" || method === "HEAD") && !request.ws && !hasToken;
       request.setDecorator("isOtherSite", !isPlainRead);
 
+      // Other sites may only read the response if they send a token, or ask for the API's
+      // description.
       const allowsAnyOrigin =
         hasToken || announcesToken(request) || request.url === "/openapi.json";
       return { ...CORS, origin: allowsAnyOrigin && "*" };
@@ -76,7 +79,8 @@ function isOfficePage(incoming: IncomingMessage, { facts, hosts, domains }: Offi
   // Somebody in the network could have changed a page that was loaded over HTTP.
   if (schemeOf(incoming) === "https" && origin.scheme !== "https") return false;
 
-  // Tailscale Funnel publishes websites under MagicDNS names too, but only over HTTPS.
+  // On a Tailscale VPN (a tailnet), we also accept a Pi's Tailscale name, but only over HTTP. Over
+  // HTTPS, such a name could belong to a stranger's public website (Tailscale Funnel).
   const isInTailnet = origin.scheme === "http" && isOverTailnet(incoming.socket);
   return facts.pageHosts().some(({ name, api }) =>
     api.map(parseOrigin).some((page) => {

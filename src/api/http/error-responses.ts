@@ -76,6 +76,7 @@ function encodeError({ status, message, diagnosis, errors }: Refused): Buffer {
     status,
     title: STATUS_CODES[status] ?? "Error",
     detail: message,
+    // These codes let the dashboard translate the message.
     ...codesOf(diagnosis),
     ...(errors && { errors }),
   };

@@ -39,13 +39,14 @@ export function operationRoute(
     url: patternOf(operation),
     config: { operationPath: path },
     ...(bodyBytesMax !== undefined && { bodyLimit: bodyBytesMax }),
-    // Only compress ordinary reads, because the length of a compressed response can reveal a secret
-    // in it, even over HTTPS. The response with the codes of a viewer's own phones is below the
-    // threshold.
+    // Only compress reads that any viewer may make, because the length of a compressed response can
+    // reveal a secret in it, even over HTTPS. One such read does contain secrets, the registration
+    // codes of the viewer's own phones, but it is too small to be compressed.
     compress: method === "GET" && needs === "view" && COMPRESSION,
 
     // Authorise before the body is read, so that an unauthorised request uses no memory for it.
     onRequest: async (request) => {
+      // The CORS rules set `isOtherSite` on requests from other websites, which need an API token.
       const caller = request.getDecorator<boolean>("isOtherSite")
         ? await authorizer.admitOtherSite(operation, request.raw)
         : await authorizer.admit(operation, request.raw);
@@ -56,7 +57,9 @@ export function operationRoute(
       const caller = callerOf(request);
       const { clientKey = "" } = caller;
       const ended = watchResponse(reply.raw);
-      // A small device may hang up as soon as it has sent a reading, so changes are never dropped.
+      // The queue has lanes for reads, costly requests and changes. `signal` drops a waiting
+      // request if its client hangs up. Changes get none, because a small device may hang up as
+      // soon as it has sent a reading.
       const lane = chooseLane(operation);
       const signal = lane === "change" ? undefined : ended;
 

@@ -82,6 +82,7 @@ export class OwnNamesReader {
       this.parts.reverse(address).then(
         (names) => {
           this.dnsNames.set(address, names.map(canonicalDomain));
+          // Clear the cache, so that the next call of `current` includes the new names.
           this.names = undefined;
         },
         () => {

@@ -8,6 +8,7 @@ import { oncePer } from "#base/once-per";
 /** How many requests may wait behind the current one on a connection. Browsers don't pipeline. */
 const PIPELINED_MAX = 32;
 
+/** Returns a socket's counter of waiting requests, which is created on first use. */
 const queueOf = oncePer((_socket: Socket) => ({ length: 0 }));
 
 /**

@@ -8,9 +8,9 @@ import { Refused } from "#feature/operation";
  * Lets requests through only while all features of the node are running.
  *
  * The API opens its ports before the features start, and closes them after the features have
- * stopped. In between, an operation would give a wrong answer. For example, it would reject a
- * reading because its sensor is not open yet, and the client would not send that reading again.
- * The gate must be the last service to start, which also makes it the first to stop.
+ * stopped. During those two gaps, an operation would give a wrong answer. For example, it would
+ * reject a reading because its sensor is not open yet, and the client would not send that reading
+ * again. The gate must be the last service to start, which also makes it the first to stop.
  */
 export class RequestGate implements Service {
   private state: "starting" | "running" | "stopping" = "starting";

@@ -23,6 +23,7 @@ export const ROUTER_OPTIONS = { maxParamLength: Number.MAX_SAFE_INTEGER };
 /** Returns the routes of all features. If two features define the same route, the later wins. */
 export function routesOf(features: FeatureContext["features"]): readonly Route[] {
   const routes = new Map<string, Route>();
+  // Each entry pairs a feature's declaration with its running instance.
   for (const [{ operations = [] }, feature] of features) {
     for (const operation of operations)
       routes.set(`${operation.method} ${operation.path}`, { operation, feature });
@@ -46,9 +47,11 @@ export function findOperation(features: FeatureContext["features"], method: stri
   return { route: found.store as Route, params: found.params as PathParams, query: queryOf(url) };
 }
 
+/** Builds a router once for each set of features, with the library that Fastify uses too. */
 const routerOf = oncePer((features: FeatureContext["features"]) => {
   const router = FindMyWay(ROUTER_OPTIONS);
   for (const route of routesOf(features)) {
+    // The handler is never called. We only need `route`, which `find` returns as `store`.
     router.on(route.operation.method as HTTPMethod, patternOf(route.operation), () => {}, route);
   }
   return router;

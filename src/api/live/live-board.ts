@@ -22,7 +22,8 @@ const AGE_TOLERANCE_MS = 1_000;
 
 /**
  * With "content", an item only counts as changed if its content differs. With "ages", it also
- * counts as changed if its age has dropped, because the same value has been confirmed again.
+ * counts as changed if its age has dropped. The age is the time since the item was last
+ * "confirmed", such as the time since a Pi was last heard from.
  */
 export type ComparisonMode = "content" | "ages";
 
@@ -200,6 +201,7 @@ export class LiveBoard {
   refresh(names: ReadonlySet<string>, nowMs: Millis, mode: ComparisonMode = "content"): boolean {
     const comparison: Comparison = { version: this.version + 1, nowMs, mode };
     const due = this.lists.filter(({ list }) => triggersOf(list).some((name) => names.has(name)));
+    // Use `map` first, because `some` alone wouldn't update the lists after the first change.
     const changed = due.map((documents) => documents.update(comparison)).some(Boolean);
     if (changed) this.version = comparison.version;
     return changed;

@@ -24,7 +24,7 @@ export class LiveInterest {
   /** The items with unsent changes, and when to send each. */
   private readonly postponed = new Map<string, Millis>();
 
-  /** `list` is the name of the live list whose items the reader can choose from. */
+  /** `list` is the message's field with the keys of the shown items, such as "rooms". */
   constructor(private readonly list: string) {}
 
   get showsAll(): boolean {
@@ -47,7 +47,10 @@ export class LiveInterest {
     return false;
   }
 
-  /** Decides whether to send an item now. If the change has to wait, it is remembered for later. */
+  /**
+   * Returns true if the caller must send the item now, and then treats the item as sent. A slow
+   * change is always postponed first, but it is due immediately if the reader is showing the item.
+   */
   take(item: string, change: ItemChange, nowMs: Millis): boolean {
     if (change === "slow" && !this.postponed.has(item))
       this.postponed.set(item, nowMs + UNSHOWN_MS);

@@ -1,12 +1,14 @@
 // The live WebSocket, which keeps dashboards and other clients ("readers") up to date. A new reader
-// gets a snapshot of all live lists, and after that only the changes.
+// gets a snapshot of all live lists, such as the rooms and the people, and after that only changes.
 //
 // `LiveBoard` works out what has changed, and this file decides when to send it. A feature's change
 // marks a list as dirty. A "flush" then reads the dirty lists again, and sends the changes to every
-// reader that is keeping up. Flushes are spaced out, so that they can't overload a Pi.
-//
-// A change is "routine" if nobody is waiting for it, such as a new temperature, and otherwise
-// "urgent". A "costly" list is one that takes long to read.
+// reader that is keeping up. Three delays keep this from overloading a Pi:
+// - Flushes are at least `COALESCE_MS` apart, or more if reading was slow (`restUntilMs`).
+// - "Routine" changes, which nobody is waiting for, are collected for up to `ROUTINE_MS_MAX`. A new
+//   temperature is routine. Any "urgent" change ends this wait.
+// - "Costly" lists, which take long to read, are only read once a minute, unless a reader is
+//   showing everything.
 
 import type { Socket } from "node:net";
 import type { WebSocket } from "ws";
@@ -84,6 +86,7 @@ interface Reader {
   readonly audience: Audience;
   /** Whether the reader still has the access that it connected with. */
   readonly isStillValid: () => boolean;
+  /** Tracks which rooms the reader has on screen. Minor changes to other rooms are sent later. */
   readonly interest: LiveInterest;
   /** The reader's newest message. Earlier ones are never parsed, so a flood costs little. */
   unread: Buffer | undefined;
@@ -108,7 +111,7 @@ export class Live {
   /** The lists that may have changed, and how to compare each with its previous contents. */
   private readonly dirty = new Map<string, ComparisonMode>();
   /** The lists that the current flush still has to read before it sends the changes. */
-  private due: readonly (readonly [string, ComparisonMode])[] = [];
+  private listsToRead: readonly (readonly [string, ComparisonMode])[] = [];
   private readonly snapshots = new Map<Audience, Snapshot>();
   private readonly networkQuotas = new Quotas(LIVE_SOCKETS_MAX);
   private readonly localQuotas = new Quotas(LIVE_SOCKETS_MAX);
@@ -136,6 +139,7 @@ export class Live {
       if (lists.size === 0 || this.readers.size === 0) return;
 
       if (lists.has("access")) this.closeInvalid();
+      // With "content", an item is only sent if it differs. Don't overwrite the mode from `poll`.
       for (const list of lists) this.dirty.set(list, this.dirty.get(list) ?? "content");
       if (urgency === "urgent") this.hurry();
       this.flushSoon();
@@ -154,6 +158,7 @@ export class Live {
     const slot = { client, end: () => socket.destroy() };
     if (quotas.isFull)
       this.context.counters.reached(fault("too-many-dashboards", { most: LIVE_SOCKETS_MAX }));
+    // Even if all slots are in use, `take` may free one by ending another client's connection.
     if (!quotas.take(slot)) {
       throw new Refused(
         503,
@@ -250,7 +255,7 @@ export class Live {
   private flushSoon(): void {
     if (this.flushTimer !== undefined || this.readers.size === 0) return;
 
-    const isRoutine = this.urgency === "routine" && this.due.length === 0;
+    const isRoutine = this.urgency === "routine" && this.listsToRead.length === 0;
     const routineMs = Math.min(
       ROUTINE_MS_MAX,
       (this.board.selectableList?.size ?? 0) * ROUTINE_MS_PER_ITEM,
@@ -267,10 +272,10 @@ export class Live {
    */
   private flush(): void {
     this.flushTimer = undefined;
-    if (this.due.length === 0) {
+    if (this.listsToRead.length === 0) {
       this.readMessages();
       this.postponeCostlyLists();
-      this.due = [...this.dirty];
+      this.listsToRead = [...this.dirty];
       this.dirty.clear();
       this.urgency = "routine";
     }
@@ -278,12 +283,12 @@ export class Live {
     if (this.readers.size === 0) return;
 
     const startedMs = this.clock.monotonicMs();
-    const [next, ...later] = this.due;
+    const [next, ...later] = this.listsToRead;
     if (next !== undefined) {
       const [list, mode] = next;
       this.board.refresh(new Set([list]), startedMs, mode);
     }
-    this.due = later;
+    this.listsToRead = later;
     this.flushedMs = startedMs;
 
     const tookMs = this.clock.monotonicMs() - startedMs;
@@ -324,6 +329,7 @@ export class Live {
     const nowMs = this.clock.monotonicMs();
     for (const reader of this.readers) ping(reader, nowMs);
     this.closeInvalid();
+    // With "ages", an unchanged value is also sent if it has been confirmed again.
     for (const list of this.board.names) this.dirty.set(list, "ages");
     this.flushSoon();
   }
@@ -358,6 +364,7 @@ export class Live {
       oldestVersion = Math.min(oldestVersion, reader.version);
     }
 
+    // The board can forget the removed items that all readers have been told about.
     this.board.prune(oldestVersion);
     if (oldestVersion < this.board.version) this.flushSoon();
   }

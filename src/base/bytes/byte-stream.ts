@@ -86,6 +86,7 @@ export class ByteWriter {
       this.bytes.copyWithin(start + extraBytes, start, this.length);
     }
 
+    // Go back to the reserved byte, write the length there, and then skip over the record.
     this.length = start - 1;
     this.varint(size);
     this.length += size;

@@ -13,7 +13,7 @@ type Arity = "one" | "optional" | "many";
 
 /** The two wire types, which tell a reader how to skip an unknown field. */
 const VARINT = 0;
-const BLOCK = 2;
+const LENGTH_DELIMITED = 2;
 
 export interface Field<T, A extends Arity> {
   /** The field number, which identifies the field in the encoding. */
@@ -84,7 +84,7 @@ export function uint(id: number, max = Number.MAX_SAFE_INTEGER): Field<number, "
 export function bytes(id: number, max: number, min = 0): Field<Uint8Array, "one"> {
   return field(
     id,
-    BLOCK,
+    LENGTH_DELIMITED,
     (writer, value) => writer.block(value),
     (reader) => reader.copy(min, max),
   );
@@ -94,7 +94,7 @@ export function bytes(id: number, max: number, min = 0): Field<Uint8Array, "one"
 export function real(id: number): Field<number, "one"> {
   return field(
     id,
-    BLOCK,
+    LENGTH_DELIMITED,
     (writer, value) => {
       REAL.setFloat64(0, value, true);
       writer.block(REAL_BYTES);
@@ -112,7 +112,7 @@ export function real(id: number): Field<number, "one"> {
 export function text(id: number, max: number): Field<string, "one"> {
   return field(
     id,
-    BLOCK,
+    LENGTH_DELIMITED,
     (writer, value) => writer.text(value),
     (reader) => reader.text(max),
   );
@@ -121,7 +121,7 @@ export function text(id: number, max: number): Field<string, "one"> {
 export function nested<T>(id: number, codec: RecordCodec<T>): Field<T, "one"> {
   return field(
     id,
-    BLOCK,
+    LENGTH_DELIMITED,
     (writer, value) => writer.nested((inner) => codec.put(inner, value)),
     (reader) => reader.nested(codec.get),
   );
@@ -161,6 +161,7 @@ interface Layout {
   readonly byTag: ReadonlyMap<number, NamedField>;
   /** The fields that always have a value, which may be an empty list. */
   readonly mandatory: readonly NamedField[];
+  /** A template for decoded records, in which every field is undefined. */
   readonly empty: Readonly<Record<string, undefined>>;
 }
 

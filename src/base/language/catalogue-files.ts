@@ -4,7 +4,10 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { builtFile } from "../built-file.ts";
 
-/** Tests read the sources, so that they see an edited text without a build. */
+/**
+ * `builtFile` resolves a path relative to `dist/app`. Tests run this file as TypeScript, and read
+ * the catalogues in `src`, so that they see an edited text without a build.
+ */
 const FOLDER = builtFile(import.meta.url.endsWith(".ts") ? "../../src/locales" : "locales");
 
 /** Reads the catalogues of all languages, keyed by paths such as "en/problems.json". */

@@ -14,6 +14,10 @@ const DATE_STYLES = {
   digits: { day: "2-digit", month: "2-digit", year: "numeric" },
 } as const;
 
+/**
+ * `length` is how much of "09:41:07" a 24-hour clock shows. `parts` are the `Intl` options that
+ * give a 12-hour clock the same precision.
+ */
 const TIME_STYLES = {
   hour: { length: 2, parts: {} },
   minute: { length: 5, parts: { minute: "2-digit" } },
@@ -52,6 +56,8 @@ export class Formats {
     );
     this.locale = locale && !isOtherLanguage ? findSupportedLocale(locale) : undefined;
 
+    // Words must be in the reader's language. With English and the locale "de-DE", numbers follow
+    // "de-DE", but the names of months come from "en-GB".
     const usual = language === "en" ? "en-GB" : LANGUAGE_TAGS[language];
     this.wordsLocale = (localeLanguage === language && this.locale) || usual;
   }

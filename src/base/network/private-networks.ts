@@ -23,7 +23,10 @@ export const PRIVATE_DOMAIN =
 const WITHOUT_HOSTS = ["0.0.0.0/8", "127.0.0.0/8", "224.0.0.0/3", "::/8", "ff00::/8"];
 /** Ranges that can belong entirely to one office. Some VPNs use 100.64.0.0/10 (RFC 6598). */
 const LARGE_PRIVATE = ["10.0.0.0/8", "172.16.0.0/12", "100.64.0.0/10", "fe80::/10", "fc00::/7"];
-/** The prefix lengths of a university's network. A larger public subnet would include strangers. */
+/**
+ * The shortest prefixes that we accept for a public subnet, which make it as large as a
+ * university's network. Anything larger would include strangers.
+ */
 const PUBLIC_PREFIX_MIN = { ipv4: 16, ipv6: 32 };
 
 /** Whether an address is unreachable from the Internet. Returns false if it is invalid. */

@@ -1,7 +1,8 @@
-// Writes the text for a code and its values, in English or in the reader's language.
+// Writes error messages from a code and its values, in English or in the reader's language.
 //
-// A "code" is the key of a text in a catalogue, such as "connection-refused". A text can quote one
-// other diagnosis, its "cause", in the placeholder `{{reason}}` or `{{chip}}`.
+// A "code" is the key of a text in a catalogue of translations, such as "connection-refused". A
+// `Diagnosis` is either such a coded message or a plain string. A text can quote one other
+// diagnosis, its "cause", in a placeholder named either `{{reason}}` or `{{chip}}`.
 
 import type { LanguageCode } from "../language/languages.ts";
 import { textsIn } from "../language/translate.ts";
@@ -20,7 +21,7 @@ type Catalogue = "diagnoses" | "refusals";
 /** The values for a text's placeholders. Either `reason` or `chip` can be another diagnosis. */
 export type TextValues = Readonly<Record<string, Diagnosis | number>>;
 
-/** Marks a missing text or value. */
+/** Stands in for a missing text or value, so that `translateCoded` can fall back to English. */
 const MISSING = "\0";
 
 /** Returns a code and its values together with their English text. */

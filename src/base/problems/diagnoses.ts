@@ -16,9 +16,12 @@ const ELLIPSIS = "…";
 const bytesOf = (text: string) => utf8(text).length;
 
 /**
- * Creates a diagnosis. Its values must be names, numbers, the words of a third party, or one other
- * diagnosis. If the text is too long for a record, its longest value is shortened, so that the
- * instructions at the end survive.
+ * Creates a diagnosis from the key of its text and the values for that text's placeholders. Values
+ * aren't translated, so they must be names, numbers or a third party's words. One value may be
+ * another diagnosis.
+ *
+ * If the text is too long for a record, its longest value is shortened, so that the instructions at
+ * the end survive.
  */
 export function diagnose(code: DiagnosisCode, values: TextValues = {}): CodedDiagnosis {
   const whole = writeCoded("diagnoses", code, values);

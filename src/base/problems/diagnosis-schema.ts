@@ -1,5 +1,7 @@
-// Describes the codes of a diagnosis in API documents and in replicated records, and limits their
-// size and depth.
+// A diagnosis explains why something is failing. Besides its English text, it has "codes" for
+// translating it: the key of a message, that message's values, and optionally a nested cause. This
+// file describes those codes in API documents and in replicated records, and limits their size and
+// depth.
 
 import * as v from "valibot";
 import { utf8 } from "../bytes/bytes.ts";
@@ -30,12 +32,13 @@ const diagnosisJson = v.pipe(v.string(), v.parseJson(), diagnosisSchema);
  * Defines a record's field for the codes of a diagnosis. Codes that are invalid, or too long to be
  * written, are read as missing. The record stays valid, and its English text is shown instead.
  */
-export function diagnosisField(id: number): Field<DiagnosisCodes | undefined, "optional"> {
-  const field = optional(text(id, JSON_BYTES_MAX));
+export function diagnosisField(fieldNumber: number): Field<DiagnosisCodes | undefined, "optional"> {
+  const field = optional(text(fieldNumber, JSON_BYTES_MAX));
   return {
     ...field,
     put: (writer, codes) => {
       const json = JSON.stringify(codes);
+      // An empty text isn't valid JSON, so `get` reads it as missing.
       field.put(writer, utf8(json).length <= JSON_BYTES_MAX ? json : "");
     },
     get: (reader) => {

@@ -4,11 +4,17 @@
 // This file doesn't load the catalogues, so small processes can use it. `diagnoses.ts` writes and
 // translates the texts.
 
-/** The translatable part of a diagnosis. Records and documents have it next to the English text. */
+/**
+ * The translatable part of a diagnosis. Replicated records and API responses carry it next to the
+ * English text.
+ */
 export interface DiagnosisCodes {
-  /** A key of the catalogue, or a code that only another version knows. */
+  /** A key in the translation catalogue, or a code that only another version knows. */
   readonly code: string;
-  /** The values of the text's placeholders. `kind` is the key of a kind of reading. */
+  /**
+   * The values of the text's placeholders. A value called `kind` is a kind of reading, such as
+   * "co2".
+   */
   readonly values: Readonly<Record<string, string | number>>;
   /** Another diagnosis that is part of the text, such as "connection refused". */
   readonly cause?: DiagnosisCodes;

@@ -1,4 +1,7 @@
 // Lets a driver throw a `Fault`, and turns any caught error back into one.
+//
+// A `Fault` is a type of problem, such as "device-failing", with its details. A `Diagnosis`
+// explains the cause. It is either an object with a code that can be translated, or a plain string.
 
 import { messageOf } from "../time/deadline.ts";
 import { type Diagnosis, DiagnosisError } from "./diagnosis.ts";

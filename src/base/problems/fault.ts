@@ -18,15 +18,19 @@ export interface Fault {
   readonly text?: string;
 }
 
-/** Creates a fault. The compiler checks that it has the figures that its type needs. */
+/**
+ * Creates a fault, as in `fault("battery-low", { percent: 3 })`. The compiler checks that it has
+ * the figures that its type needs. A type without figures takes no second argument.
+ */
 export function fault<Type extends ProblemType>(
   type: Type,
   ...[figures]: keyof FiguresOf<Type> extends never ? [] : [FiguresOf<Type>]
 ): Fault {
   const given: TextValues = figures ?? {};
 
-  // If the explanation is a coded diagnosis, store its English text as the figure, and its codes in
-  // `diagnosis`.
+  // The figure `detail` or `reason` can be a diagnosis: an object with an English text and the
+  // codes for translating it. Figures must be plain values, so the text becomes the figure, and the
+  // codes go into `diagnosis`.
   const name = "detail" in given ? "detail" : "reason";
   const explanation = given[name];
   if (typeof explanation !== "object") return { type, figures: given as Figures };

@@ -21,6 +21,10 @@ export type Figures = Readonly<Record<string, string | number>>;
 export interface ProblemRules {
   readonly subject: SubjectKind;
   readonly severity: Severity;
+  /**
+   * The people who see the problem. "everybody" includes wall screens, whereas "users" are those
+   * who open the dashboard.
+   */
   readonly audience: ProblemAudience;
   /** How long the problem must be listed before destinations such as Slack are notified. */
   readonly announceAfterMs: Millis | "never";
@@ -344,7 +348,7 @@ export const PROBLEM_TYPES = {
     announceAfterMs: 15 * MINUTE_MS,
     example: { colder: "Probe", colder_c: 4, warmer: "Climate", warmer_c: 22 },
   },
-  // These aren't announced, because their cause is: a problem with a Pi, a device or the broker.
+  // These aren't announced, because the failing Pi, device or broker behind them already is.
   "room-silent": MISSING_READINGS,
   "reading-stale": {
     ...MISSING_READINGS,

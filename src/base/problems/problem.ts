@@ -1,5 +1,8 @@
 // Defines a problem, which is a fault together with its subject: the Pi, device, room or other
 // thing that has the fault.
+//
+// A fault has a `type`, such as "battery-low", and `figures`, which fill the placeholders in its
+// sentence. `rulesOf` returns a type's fixed properties, such as its severity and who may see it.
 
 import type { Fault } from "./fault.ts";
 import type { ProblemAudience, Severity } from "./order.ts";
@@ -69,7 +72,11 @@ export function partsOfProblemId(problem: string) {
   return { kind, id, type };
 }
 
-/** Returns `KIND/ID/TYPE` or `office/TYPE`, followed by the type's `key` figure if it has one. */
+/**
+ * Returns `KIND/ID/TYPE` or `office/TYPE`. If a subject can have several problems of one type, the
+ * type's `key` names a figure that is appended to tell them apart, as in
+ * `office/join-code-created/Nora`.
+ */
 export function problemId({ type, figures }: Fault, { kind, id }: ProblemSubject): string {
   const { key } = rulesOf(type);
   const subject = kind === "office" ? [kind] : [kind, id];

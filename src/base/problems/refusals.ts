@@ -1,5 +1,6 @@
-// Writes and translates refusals, which explain why a request was rejected. They have the same form
-// as diagnoses, and their texts are in `locales/*/refusals.json`.
+// Writes and translates refusals, which explain why a request was rejected. Like a diagnosis of a
+// failing device, a refusal consists of a code, the values for its placeholders and an English
+// text. The texts are in `locales/*/refusals.json`.
 
 import type { BaseIssue } from "valibot";
 import type { Catalogues } from "../language/catalogues.ts";
@@ -11,7 +12,7 @@ import type { CodedDiagnosis, Diagnosis } from "./diagnosis.ts";
 
 export type RefusalCode = keyof Catalogues["refusals"];
 
-/** Creates the explanation for a `Refused`. The value `reason` can be a diagnosis. */
+/** Creates the explanation for a `Refused` error. The value `reason` can be a nested diagnosis. */
 export function refusal(code: RefusalCode, values: TextValues = {}): CodedDiagnosis {
   return writeCoded("refusals", code, values);
 }
@@ -43,7 +44,9 @@ export function mistakeAt(place: readonly string[], why: CodedDiagnosis): InputM
   return { place, detail: why.text, type: why.code, figures: Object.fromEntries(figures) };
 }
 
-/** Valibot's issues only have a field for the message itself. */
+/**
+ * Remembers the refusal for each Valibot issue, as an issue can hold a message but not our code.
+ */
 const refusalsByIssue = new WeakMap<object, CodedDiagnosis>();
 
 /** Creates the message for a check in a request's schema. `refusalOfIssue` returns its code. */
@@ -55,7 +58,10 @@ export function refusalMessage(code: RefusalCode, values: TextValues = {}) {
   };
 }
 
-/** Returns the refusal for a failed check, or undefined if no form can cause that failure. */
+/**
+ * Returns the refusal for a failed check, so that a form can show it in the user's language.
+ * Returns undefined for failures that the dashboard's forms can't cause.
+ */
 export function refusalOfIssue(issue: BaseIssue<unknown>): CodedDiagnosis | undefined {
   const known = refusalsByIssue.get(issue);
   if (known !== undefined) return known;

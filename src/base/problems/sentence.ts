@@ -1,4 +1,5 @@
-// Turns a fault or a problem into text, in the reader's language, units and date format.
+// Turns a fault (what is wrong) or a problem (a fault with its subject, such as a Pi) into text, in
+// the reader's language, units and date format.
 //
 // A fault's "figures" are the values for the placeholders in its sentence. A figure's name
 // determines its format: `_c` is a temperature in °C, and `_s` is a duration in seconds. Flags such
@@ -51,6 +52,8 @@ export function problemSentence(
   language: LanguageCode,
   reader?: ProblemReader,
 ): string {
+  // A Pi with a newer version may report a type that we don't know. Use the English text that it
+  // sent.
   if (!isProblemType(type)) return text ?? type;
   if (type === "rule") return ruleSentence(figures, severity, language, reader);
 
@@ -60,6 +63,7 @@ export function problemSentence(
       return formatDateFigure(String(figure), reader.formats);
     if (name === "kind" && Object.hasOwn(KINDS, figure)) return kindName(figure as Kind, language);
     if (name === "detail" || name === "reason") {
+      // This figure is an error message in English, and `diagnosis` has the codes to translate it.
       return diagnosisIn(language, withCodes(String(figure), diagnosis));
     }
     if (name === "service") return CHAT_NAMES.get(figure) ?? figure;
@@ -85,7 +89,7 @@ export function problemSentence(
   return figures.may_be_on === 1 ? t("mayBeOn", { sentence: withoutFullStop(sentence) }) : sentence;
 }
 
-/** Returns a rule's message. For a warning or a critical alert, it adds the reading. */
+/** Returns a rule's message (`say`). For a warning or a critical alert, it adds the reading. */
 function ruleSentence(
   { say, kind, value, sensor_name: sensor, stale }: Figures,
   severity: Severity | undefined,

@@ -1,12 +1,18 @@
-// Describes an actuator's behaviour when all Pis fail. Every platform declares this as data, so
-// that the Pis and the dashboard's forms come to the same conclusion about a device's settings.
+// Describes an actuator's behaviour when all Pis fail. Ideally, it returns to its safe state, which
+// is off unless its `safe` setting is "on".
+//
+// Every platform (type of device) declares this as data, so that the Pis and the dashboard's forms
+// come to the same conclusion about a device's settings.
 
 import type { Values } from "../settings/values.ts";
 
 /** The mechanism that takes over when all Pis fail. */
 export type FailSafe =
   | { readonly type: (typeof PLAIN_FAIL_SAFES)[number] }
-  /** A timer that the user's own commands can set. `on` and `off` are the names of the settings. */
+  /**
+   * The user configures the commands that switch the device, and can make them set its timer. `on`
+   * and `off` are the names of the settings that hold those two commands.
+   */
   | { readonly type: "command-timer"; readonly on: string; readonly off: string };
 
 export const PLAIN_FAIL_SAFES = [

@@ -14,6 +14,7 @@ export const UNITS = {
   V: { symbol: "V", decimals: 3 },
   W: { symbol: "W", decimals: 0 },
   kWh: { symbol: "kWh", decimals: 2 },
+  // A plain number, such as a count or an index.
   "1": { symbol: "", decimals: 1 },
 } as const;
 export type Unit = keyof typeof UNITS;
@@ -238,7 +239,10 @@ export function forEachKind<T>(value: (kind: Kind) => T): Readonly<Record<Kind, 
   return Object.fromEntries(entries) as Record<Kind, T>;
 }
 
-/** Whether a value changes slowly, like a temperature. Motion, doors and windows don't. */
+/**
+ * Whether a value changes slowly, like a temperature and unlike motion or a door. We treat all
+ * kinds that are combined by their median as slow.
+ */
 export function isSlowKind(kind: Kind): boolean {
   return KINDS[kind].combine === "median";
 }

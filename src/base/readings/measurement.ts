@@ -74,6 +74,7 @@ export function valueAndAge(
   const value = needsNoConversion ? given : convertUnit(kind, given, unit ?? "");
   if (value === undefined) return err(explainLine("line-bad-unit", unit ?? "", kind).text);
 
+  // A missing time becomes 0, and is then ignored like the time of a clock that isn't set.
   const atMs = parseTimestamp(at ?? 0);
   if (Number.isNaN(atMs)) return err(TIME_RULE);
   if (atMs < UNIX_MS_MIN) return ok({ value });
@@ -83,5 +84,6 @@ export function valueAndAge(
 
 function parseTimestamp(at: string | number): Millis {
   if (typeof at === "string") return Date.parse(at);
+  // A number that is too small to be a time in milliseconds is read as seconds.
   return at < UNIX_MS_MIN ? at * SECOND_MS : at;
 }

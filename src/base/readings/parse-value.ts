@@ -1,5 +1,6 @@
-// Reads kinds and values as people and other programs write them. The readers of lines and of files
-// share these spellings, so that every way of sending readings accepts the same input.
+// Reads values, and their kinds such as temperature, as people and other programs write them. The
+// parsers for lines of text and for CSV files share these spellings, so that every way of sending
+// readings accepts the same input.
 
 import { err, ok, type Result } from "../result.ts";
 import { isBooleanKind, isKind, KIND_NAMES, type Kind } from "./kind.ts";
@@ -164,8 +165,8 @@ export function isYesOrNo(text: string): boolean {
 }
 
 /**
- * Reads a value such as "21,5", "70F", "45 %", "on" or "open". The error completes a sentence that
- * begins with the text.
+ * Reads a value such as "21,5", "70F", "45 %", "on" or "open". An error has no subject, so that the
+ * caller can put the input in front of it, as in `"warm" is not a number`.
  */
 export function readValue(kind: Kind, text: string): Result<WrittenValue> {
   const trimmed = text.trim().replace("−", "-");

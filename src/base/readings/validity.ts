@@ -2,8 +2,14 @@
 //
 // These are separate questions. A stale value is not used, so that no heater follows an old
 // temperature. But silence is only a problem if a reading was expected. Both answers depend on how
-// the sensor reports: periodically, on change, or per event. `rhythm.ts` learns this for scripts
-// and boards, and defines the terms "beat", "gap" and "rest".
+// the sensor reports: periodically, on change, or per event, such as a "passage" through a door.
+//
+// For scripts and boards, `rhythm.ts` learns a "rhythm" from the pauses between their readings:
+// - The beat is the regular interval of a sender that runs on a timer.
+// - A gap is a pause of more than twice the usual length. `gapMs` is the longest recent one, or 0.
+// - A rest is a gap of at least four hours (`REST_MS`), such as a night.
+// - A burst is several readings in quick succession, which count as one.
+// - `repeats` is 1 once the same value has arrived twice in a row, and `count` counts the pauses.
 //
 // States are stored as numbers. Motion and leaks are 1 while detected, and a contact is 0 while its
 // door or window is open.
@@ -103,7 +109,8 @@ export function rhythmAfter(sent: SentReading, previous: Previous | undefined): 
   const isRepeat = sent.value === previous.value;
   if (isState(sent.kind) && !isRepeat) return { ...rhythm, burstMs: 0 };
 
-  // Some leak sensors repeat their alarm while they are wet, and sleep while they are dry.
+  // Some leak sensors repeat their alarm while they are wet, and sleep while they are dry. If we
+  // learned that rhythm, a dry sensor would seem overdue.
   if (sent.kind === "leak" && sent.value !== 0) return rhythm;
 
   // Some motion sensors report every movement but never its end, so these aren't true repeats.
@@ -149,8 +156,8 @@ export function wirelessHoldMs(kind: Kind, silenceMs: Millis = Infinity): Millis
  * gets out of date, so it is republished as often as a measurement such as temperature.
  */
 export function wirelessRepeatMs({ kind, value }: Pick<SentReading, "kind" | "value">): Millis {
-  const isSlow = isSlowKind(kind) || (kind === "motion" && value !== 0);
-  return isSlow ? MINUTE_MS : HEARTBEAT_MS;
+  const needsFrequentRepeat = isSlowKind(kind) || (kind === "motion" && value !== 0);
+  return needsFrequentRepeat ? MINUTE_MS : HEARTBEAT_MS;
 }
 
 /** Whether a kind is a state, such as motion or a count. These are often only sent on change. */
@@ -166,8 +173,8 @@ function neverOverdue(validMs: Millis): Validity {
 
 /** Returns how often a state is repeated, or undefined if it seems to be sent only on change. */
 function intervalOfState({ everyMs }: SentReading, rhythm: Rhythm): Millis | undefined {
-  // Look for actual repeats, because the configured interval may be meant for the device's other
-  // values.
+  // The configured interval may be meant for the device's other values, so we need evidence that
+  // this state is repeated. Continued motion never sets `repeats`, but counts if it has no gaps.
   const isRepeated = rhythm.repeats === 1 || (rhythm.count > 0 && rhythm.gapMs === 0);
   if (!isRepeated) return undefined;
   return everyMs > 0 ? everyMs : detectBeat(rhythm);
@@ -182,7 +189,8 @@ function stateLifetimeMs({ kind, value }: SentReading, before: number | undefine
   const isActive = (kind === "motion" && value !== 0) || (kind === "contact" && value === 0);
   if (isChange) return isActive ? FOLLOWED_MS_MAX : LONG_WEEKEND_MS;
 
-  // There is no evidence that the next change will be reported. Someone may have sent this by hand.
+  // The value is the first one or hasn't changed, so there is no evidence that the next change will
+  // be reported. Someone may have sent it by hand.
   return isActive || kind === "motion" ? 2 * HEARTBEAT_MS : LONG_WEEKEND_MS;
 }
 
@@ -191,8 +199,9 @@ function learnedValidity(rhythm: Rhythm): Validity {
   const beatMs = detectBeat(rhythm);
   if (beatMs !== undefined) {
     // A sender that only reports changes also looks regular while its value is rising or falling.
-    const mayBeChanges = rhythm.repeats === 0 && rhythm.gapMs < REST_MS;
-    const pauseMs = Math.max(beatMs, mayBeChanges ? rhythm.gapMs : 0);
+    // Until it has repeated a value, treat its longest recent gap as a normal pause.
+    const mayOnlySendChanges = rhythm.repeats === 0 && rhythm.gapMs < REST_MS;
+    const pauseMs = Math.max(beatMs, mayOnlySendChanges ? rhythm.gapMs : 0);
     return measurementValidity(pauseMs, 2 * pauseMs + LATE_MS);
   }
 

@@ -1,7 +1,9 @@
 // Valibot building blocks for the schemas of the configuration file, the settings and devices.
 //
 // An error message here only describes the allowed values, such as "a number". `check.ts` turns it
-// into a full message by adding the line, the key and the invalid value.
+// into a full message by adding the line, the key and the invalid value. `typed(type, text,
+// values)` creates a message that also carries the type of the mistake, so that it can be
+// translated.
 
 import * as v from "valibot";
 import { type Address, parseAddress } from "../id.ts";
@@ -138,8 +140,8 @@ export function timerDuration(least: string) {
 }
 
 /**
- * A duration as text, for schemas that add metadata before `toMillis`. The JSON Schema leaves out
- * everything after a transformation.
+ * Validates a duration, but leaves it as text. Use it to add metadata before `toMillis`, because
+ * the JSON Schema that we generate leaves out everything after a transformation.
  */
 export function durationText(least: string, most: string) {
   const allowed = typed(
@@ -188,8 +190,8 @@ export function httpUrl(example: string) {
 
 /**
  * Whether a URL has one of these protocols, and is safe to give to a client library. Clients throw
- * if it has no host, or credentials with a stray percent sign. With a backslash, they may connect
- * to a different host from the one that a secret is bound to.
+ * if it has no host, or credentials with a stray percent sign. URL parsers disagree about
+ * backslashes, so a client could send a secret to a different host from the one that we checked.
  */
 function isUsableUrl(url: string, protocols: readonly string[]): boolean {
   try {

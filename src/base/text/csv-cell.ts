@@ -1,10 +1,11 @@
 // Protects CSV exports against formula injection.
 
 /**
- * Returns a CSV cell that a spreadsheet won't run as a formula, by putting an apostrophe in front
- * of anything that could start one. Where cells are separated by semicolons, a formula can also
- * start after a semicolon, which the CSV library's `escape_formulas` option misses. Whole numbers,
- * such as the floor -1, are left as they are.
+ * Returns a CSV cell that a spreadsheet won't run as a formula, so `=1+1` becomes `'=1+1`. Whole
+ * numbers, such as the floor -1, are left as they are.
+ *
+ * Some spreadsheets split cells at semicolons, so `a;=1+1` becomes `a;'=1+1` too. The CSV library's
+ * `escape_formulas` option misses that case.
  */
 export function textCell(text: string) {
   if (/^-?\d+$/.test(text)) return text;

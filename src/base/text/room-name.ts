@@ -42,11 +42,13 @@ const HASH_LENGTH = 7;
  * don't become the same room.
  */
 export function roomKey(name: string): string {
+  // Remove the accents. If the result is already a valid key, it is used as it is.
   const plain = name.normalize("NFKD").replace(/\p{M}/gu, "").toLowerCase().trim();
   if (NAME_PATTERN.test(plain)) return plain;
 
   const latin = plain.replace(/[^\0-\x7f]/gu, (letter) => LETTERS[letter] ?? letter);
   const key = latin.replace(/[^a-z0-9]+/g, "-").replace(/^-|-$/g, "");
+  // The key has lost nothing if all letters and digits are ASCII by now.
   const keepsAllLetters = !/[^\0-\x7f]/u.test(latin.replace(/[^\p{L}\p{N}]/gu, ""));
   if (keepsAllLetters && key !== "" && key.length <= NAME_LENGTH_MAX) return key;
 

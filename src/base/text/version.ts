@@ -23,7 +23,8 @@ export function compareVersions(left: string, right: string): number {
 
 /**
  * Converts a version into numbers that can be compared in order. Each run of non-digits becomes the
- * ranks of its characters, then a 0 that marks its end, and then the number that follows it.
+ * ranks of its characters, then a 0 that marks its end, and then the number that follows it. For
+ * example, the part "~rc1" becomes -1, 114, 99, 0, 1.
  */
 function ranksOf(version: string): number[] {
   return [...version.matchAll(/(\D*)(\d*)/g)].flatMap(([, text = "", digits]) => [

@@ -9,9 +9,11 @@ import { canonicalMac } from "../mac.ts";
  */
 const WORD = new RegExp(
   [
+    // The MAC addresses `3c:22:fb:01:02:03`, `3c22.fb01.0203` and `3c22fb010203`.
     /(?:[0-9a-f]{1,2}[:-]){5}[0-9a-f]{1,2}(?![0-9a-f])/,
     /(?:[0-9a-f]{4}[.-]){2}[0-9a-f]{4}(?![0-9a-f])/,
     /(?<![\p{L}\p{N}])[0-9a-f]{12}(?![\p{L}\p{N}])/u,
+    // `192.168.1.5`, `9:30`, `-2,5` and any other word.
     /(?<![\d.])(?:\d{1,3}\.){3}\d{1,3}(?![\d.])/,
     /\d{1,2}:\d{2}(?!\d)/,
     /(?:(?<!\S)-)?\d+(?:[.,]\d+)?/,
@@ -27,7 +29,10 @@ const MAC = /^(?:[0-9a-f]{2}:){5}[0-9a-f]{2}$/;
 const IP = /^(?:\d{1,3}\.){3}\d{1,3}$/;
 const NUMBER = /^-?\d+(?:\.\d+)?$/;
 
-/** Splits a text into words, in lower case, without accents and punctuation. */
+/**
+ * Splits a text into words, in lower case, without accents and punctuation. MAC addresses get their
+ * standard form, and a decimal comma becomes a point.
+ */
 export function wordsOf(text: string): readonly string[] {
   const normalized = text
     .normalize("NFKD")

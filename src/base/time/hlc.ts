@@ -39,6 +39,8 @@ export class HybridClock {
   /** Returns a stamp that is higher than all earlier ones, unless the clock has to be reset. */
   tick(wallMs: Millis): Stamp {
     const now = { wallMs: Math.max(0, Math.floor(wallMs)), counter: 0 };
+    // A wall clock that shows a date before 2025 hasn't been set yet, so it is no reason for a
+    // reset.
     const isWallClockSet = wallMs >= CLOCK_SET_S * SECOND_MS;
     if (isWallClockSet && this.last.wallMs > wallMs + HLC_DRIFT_MS_MAX) this.last = NO_STAMP;
 

@@ -1,5 +1,5 @@
 // The office's calendar: local times in a time zone, working hours and holidays. It never depends
-// on the time zone of this machine.
+// on the time zone of this machine. `wallMs` is always a Unix time in milliseconds.
 
 import { Temporal } from "temporal-polyfill";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "./time.ts";
@@ -57,7 +57,8 @@ let cached = { zone: "UTC", offsets: new Map<number, Millis>() };
 /** Returns a zone's UTC offset at a given time, or undefined if the zone is unknown. */
 function lookUpOffsetMs(zone: string, wallMs: Millis): Millis | undefined {
   try {
-    // Unlike `toZonedDateTimeISO`, the constructor refuses `2026-01-01[Europe/Lisbon]`.
+    // Use the constructor, because `toZonedDateTimeISO` would also accept a whole date, such as
+    // `2026-01-01[Europe/Lisbon]`, as the name of a zone.
     const time = new Temporal.ZonedDateTime(BigInt(wallMs) * BigInt(NANOS_PER_MS), zone);
     return time.offsetNanoseconds / NANOS_PER_MS;
   } catch {
@@ -165,6 +166,8 @@ export function workingPeriod(
     endMs = Math.max(toMs, endMs ?? toMs);
   }
 
+  // If the working period outlasts the days that we checked, as in a 24/7 office, its end is
+  // unknown.
   const isEndless = endMs !== undefined && endMs > timeOnDay(zone, wallMs, DAYS_AHEAD);
   return { isWorking: endMs !== undefined, untilMs: isEndless ? undefined : endMs };
 }

@@ -49,7 +49,7 @@ export async function examine(
     ["service", () => checkService(runProgram)],
     ...machineChecks({ ...config, isInstalled }, { node, wallMs: Date.now(), options }, files),
     ["disk", async () => checkFormat(config.dataDir)],
-    // An ad hoc node chooses its own ports, so the configured ones needn't be free.
+    // A node that isn't installed and has no configuration file ("ad hoc") picks free ports itself.
     ...(config.isAdHoc ? [] : portChecks),
     ["https", async () => checkCertificate(config)],
     ["bluetooth", async () => (radio ? checkBluetooth(radio, runProgram) : [])],

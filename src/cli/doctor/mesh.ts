@@ -46,6 +46,8 @@ async function checkProblems(client: NodeClient): Promise<readonly Finding[]> {
     // Informational rules, such as the one for a stuffy room, don't mean that anything is broken.
     if (problem.type === "rule" && problem.severity === "info") return [];
 
+    // "office-name-taken" means that a stranger's host answers to the office's name, so people
+    // might enter their passwords there.
     const isFailure =
       (isAboutThisPi && rulesOf(type).stopsPi) || isOfType(problem, "office-name-taken");
     const message = problemLine({ ...problem, room: titleOf(problem.room) }, self.temperature_unit);
@@ -69,13 +71,13 @@ async function checkRooms(client: NodeClient): Promise<readonly Finding[]> {
     KIND_NAMES.filter((kind) => kind !== "temperature").flatMap((kind) => {
       // The largest believable change between two readings also serves as the limit here.
       const { jumpMax = Infinity } = KINDS[kind];
-      const used = allReadings
+      const roomSensorReadings = allReadings
         .filter(
           (reading) => reading.kind === kind && readings[kind]?.sensors.includes(reading.sensor),
         )
         .sort((left, right) => Number(left.value) - Number(right.value));
-      const low = used[0];
-      const high = used.at(-1);
+      const low = roomSensorReadings[0];
+      const high = roomSensorReadings.at(-1);
       if (low === undefined || high === undefined) return [];
       if (Number(high.value) - Number(low.value) <= jumpMax) return [];
 

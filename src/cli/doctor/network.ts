@@ -41,7 +41,11 @@ export async function checkPort(
   ];
 }
 
-/** Warns if this machine can't look for hosts. A running Pi reports that itself. */
+/**
+ * Warns if this machine can't read the kernel's neighbour table (`ip neigh`), which it needs to
+ * find hosts. The check is skipped if reading is turned off, or if the node is running, because it
+ * then reports the problem itself.
+ */
 export async function checkNeighbours(
   { read, interfaces }: Config["neighbours"],
   node: LocalNodeState,

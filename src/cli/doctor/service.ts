@@ -58,6 +58,7 @@ function checkState(unit: Unit): Finding {
       "To see the errors, run: sudo watercooler doctor config /etc/watercooler/watercooler.yaml";
     return failure(CHECK, `The service ${stateText} because its configuration is invalid.`, fix);
   }
+  // The service exits with this code when it refuses to open a data folder from an old version.
   if (exitCode === EXIT.notAllowed) {
     return failure(
       CHECK,

@@ -1,4 +1,7 @@
-// Building blocks that the settings schemas of the integrations share.
+// Building blocks for the Valibot schemas of the integrations' settings, such as Slack or email.
+//
+// An error message here only describes what is allowed, and is shown after "it must be". `typed`
+// adds a code to a message, so that the dashboard can translate it.
 
 import * as v from "valibot";
 import { SEVERITIES } from "#base/problems/order";

@@ -13,11 +13,15 @@ const SERVER = /^(?:[\w.-]{1,253}|[\da-f]*:[\da-f]*:[\da-f:.]+)$/i;
  */
 const ADDRESS = /^[\w.!#$%&'*+/=?^`{|}~-]{1,64}@[\p{L}\d.-]{1,253}$/u;
 
+/**
+ * Returns the schema of a string that matches `pattern`. Its error message describes the expected
+ * value, with an example.
+ */
 function textLike(pattern: RegExp, description: string, example: string) {
-  const allowed = typed("like-example", `${description} such as ${example}`, { example });
+  const errorMessage = typed("like-example", `${description} such as ${example}`, { example });
   return v.pipe(
-    v.string(allowed),
-    v.check((given) => pattern.test(given), allowed),
+    v.string(errorMessage),
+    v.check((given) => pattern.test(given), errorMessage),
     v.examples([example]),
   );
 }
@@ -58,9 +62,11 @@ export const email = v.pipe(
         v.description(`Up to ${RECIPIENTS_MAX} addresses. Each recipient gets a separate message.`),
       ),
     },
+    // These are the events that are sent by default.
     ["critical", "warning", "report"],
   ),
-  // `forward` reports the mistake at the destination's `to` key.
+  // This check covers two fields, so `forward` reports its error at `to`, the key that holds the
+  // destination's type ("email").
   v.forward(
     rule(
       ({ username, password }) => username !== undefined || password === undefined,

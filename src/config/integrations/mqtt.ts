@@ -27,7 +27,8 @@ export const mqttTopic = v.pipe(
     username: withDefault(text(0), "", "The username, if the broker requires a login."),
     password: optional(text(1), "The password for the broker."),
   }),
-  // `forward` reports each of these mistakes at the destination's `to` key.
+  // These checks involve several keys. `forward` attaches their errors to the key `to`, which
+  // `destination` adds, and which holds the destination's type ("mqtt").
   v.forward(
     rule(
       ({ username, password }) => username !== "" || password === undefined,

@@ -4,6 +4,10 @@ import * as v from "valibot";
 import { httpUrl, optional, text } from "#base/settings/schema-values";
 import { destination } from "./common.ts";
 
+/**
+ * `destination` adds `to: "webhook"` and the filters that all destinations have. `text(1)` is a
+ * text with at least one character.
+ */
 export const webhook = destination("webhook", {
   url: v.pipe(
     httpUrl("https://example.com/hook"),

@@ -167,6 +167,8 @@ export function readArchive({ path, file }: Archive, folder?: string): Result<Ba
       if (sums.has(name)) throw new Error(`the backup contains ${name} twice`);
 
       const hash = createHash("sha256");
+      // `isBackedUp` matches the node's data files, such as `state.db`. Only those are extracted.
+      // All other files are `TEXT_FILES`, which are collected in memory.
       const target = folder !== undefined && isBackedUp(name) ? join(folder, name) : undefined;
       if (target !== undefined) writeFileSync(target, "", { flag: "wx", mode: OWNER_ONLY });
 
@@ -214,6 +216,7 @@ function checkedName({ path: name, type, size }: ReadEntry): string {
 function eachEntry(file: number, read: (entry: ReadEntry) => void): void {
   let isComplete = false;
   const parser = new Parser({ strict: true, onReadEntry: read });
+  // The parser skips entries that it doesn't support. `checkedName` throws for them instead.
   parser.on("ignoredEntry", checkedName);
   parser.on("eof", () => {
     isComplete = true;

@@ -49,6 +49,7 @@ export interface BackupJob extends PackOptions {
   readonly dataDir: string;
   /** The node's configuration file. Undefined if the node uses the defaults. */
   readonly configPath: string | undefined;
+  /** The node's name and version and the current time, which go into the backup's manifest. */
   readonly name: string;
   readonly version: string;
   readonly wallMs: Millis;
@@ -83,6 +84,7 @@ export async function backUp(job: BackupJob): Promise<Result<BackupDocument>> {
     const config = configPath === undefined ? undefined : readFileSync(configPath);
     return await writeAtomically(
       path,
+      // Under sudo, `asOwner` switches to the user who owns the data folder.
       (file) => asOwner(dataDir, () => packNode(job, config, file)),
       job.owner,
     );
@@ -112,7 +114,9 @@ async function packNode(
   if (!lock.ok && !lock.error.isHeld) return err(lock.error.message);
 
   const copiesId = randomBytes(8).toString("hex");
-  // Everything that goes into the archive is first collected in this folder.
+  // Everything that goes into the archive is first collected in a folder. A running node creates
+  // this one, from `copiesId`. For a stopped node, we create one in the temporary directory
+  // instead.
   let folder = join(dataDir, COPIES_PREFIX + copiesId);
   try {
     if (lock.ok) {
@@ -157,6 +161,7 @@ async function copyRunningNodeFiles(job: BackupJob, folder: string, id: string):
         "with --node.",
     );
   }
+  // Open the copied database to check that it could be restored.
   const problem = unusable(join(folder, STORE_FILE));
   if (problem !== undefined) throw new Error(`${problem} Restart the Pi and try again.`);
 

@@ -22,6 +22,8 @@ export const backupFeature: Feature<DatabaseCopies, BackupContext> = {
       returns: schemas.backupCopiesSchema,
       answers: { 200: "The progress of the backup." },
       run: async ({ body, caller }, copies) => {
+        // If copying takes more than a few seconds, `done` is false and the client asks again. The
+        // backup is only recorded in the audit log once it is done.
         const progress = orRefuse(await copies.write(body));
         if (progress.done) caller.record("backup");
         return progress;
@@ -30,6 +32,7 @@ export const backupFeature: Feature<DatabaseCopies, BackupContext> = {
   ],
   create(context) {
     const copies = new DatabaseCopies(context, context.use(historyFeature));
+    // Register the copier as a service that starts before the mesh, and stops after it.
     return context.run(copies, "before the mesh");
   },
 };

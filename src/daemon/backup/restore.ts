@@ -46,6 +46,7 @@ export async function restore(
   if (!backup.ok) return backup;
 
   try {
+    // Under sudo, act as the owner of the data folder, so that the new files belong to that user.
     return await asOwner(dataDir, () => restoreFrom(backup.value, dataDir, over));
   } finally {
     closeSync(backup.value.file);
@@ -53,6 +54,7 @@ export async function restore(
 }
 
 function restoreFrom(backup: Archive, dataDir: string, over: RestoreOver): Result<RestoreDocument> {
+  // Verify the checksums before touching anything. `extract` reads the archive again to unpack it.
   const manifest = readArchive(backup);
   if (!manifest.ok) return manifest;
 
@@ -72,6 +74,7 @@ function restoreFrom(backup: Archive, dataDir: string, over: RestoreOver): Resul
   }
 
   try {
+    // First finish any earlier restore that was interrupted.
     if (isRestoring(dataDir)) placeRestored(dataDir);
     if (over === "refuse" && dataFilesIn(dataDir).length > 0) {
       return err(
@@ -87,10 +90,12 @@ function restoreFrom(backup: Archive, dataDir: string, over: RestoreOver): Resul
     for (const name of namesIn(folder)) syncToDisk(join(folder, name));
     commitRestore(dataDir);
     const { node, made_at } = manifest.value;
+    // `placeRestored` swaps the files, and returns the folder that now holds the old ones.
     return ok({ ...node, made_at, data: dataDir, before: placeRestored(dataDir) ?? null });
   } catch (error) {
     return err(`Can't restore the backup: ${(error as Error).message}`);
   } finally {
+    // This deletes the extracted files after a failure. It does nothing once they were committed.
     abandonRestore(dataDir);
     lock.value.release();
   }

@@ -28,7 +28,7 @@ export class InternetFilter {
   /** Returns the office's networks, or undefined while the node is starting. */
   office: () => Pick<OfficeNetworks, "isListed" | "isOutside"> | undefined = () => undefined;
   private lastRefused: { readonly ip: string; readonly atMs: number } | undefined;
-  private explaining = 0;
+  private openExplanations = 0;
 
   constructor(private readonly clock: Clock) {
     OPENING_SERVERS.subscribe((server) =>
@@ -58,14 +58,14 @@ export class InternetFilter {
     }
 
     this.lastRefused = { ip, atMs: this.clock.monotonicMs() };
-    if (this.explaining < EXPLANATIONS_MAX) this.explain(socket, ip);
+    if (this.openExplanations < EXPLANATIONS_MAX) this.explain(socket, ip);
     else socket.destroy();
   }
 
   private explain(socket: Socket, ip: string): void {
-    this.explaining += 1;
+    this.openExplanations += 1;
     socket.once("close", () => {
-      this.explaining -= 1;
+      this.openExplanations -= 1;
     });
 
     detectProtocol(socket, FIRST_BYTE_MS_MAX, (protocol) => {
@@ -78,6 +78,9 @@ export class InternetFilter {
     if (isPrivateAddress(ip)) return true;
     if (this.acceptFrom.some((subnet) => isInSubnet(ip, subnet))) return true;
 
+    // Accept a public address if it is in one of this machine's subnets, or is listed in the
+    // setting `access.networks`. The exception is a connected network that isn't the office's, such
+    // as a café's.
     const office = this.office();
     if (office?.isOutside(ip)) return false;
     return isOnOwnNetwork(ip) || office?.isListed(ip) === true;

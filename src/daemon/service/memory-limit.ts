@@ -21,7 +21,7 @@ const SHOWN_MS = DAY_MS;
  */
 const REPORT_FILE = "last-crash.json";
 const OUT_OF_MEMORY = { header: { trigger: "OOMError" } } as const;
-const outOfMemory = v.pipe(
+const outOfMemoryReportSchema = v.pipe(
   v.string(),
   v.parseJson(),
   v.object({ header: v.object({ trigger: v.literal(OUT_OF_MEMORY.header.trigger) }) }),
@@ -61,7 +61,7 @@ export class MemoryLimit {
   start(): void {
     const { clock, timers, log } = this.parts;
     timers.set(CHECK_MS, () => this.check());
-    if (!v.safeParse(outOfMemory, readTextOrEmpty(this.path)).success) return;
+    if (!v.safeParse(outOfMemoryReportSchema, readTextOrEmpty(this.path)).success) return;
 
     log.write("warn", "Watercooler stopped last time because it was using too much memory.");
     this.shownUntilMs = clock.monotonicMs() + SHOWN_MS;

@@ -1,8 +1,9 @@
 // The main loop of a Watercooler process, whether it runs in a terminal or as a systemd service.
 //
-// It starts the node, announces that it is ready, handles requests to reload, and stops it. It also
-// sets up everything that outlives a reload: the memory limit, the Internet filter, and the reports
-// to systemd and to the updater.
+// It starts the node, announces that it is ready, handles requests to reload, and stops it. The
+// `Reloader` owns the running node, and replaces it at each reload. This file also sets up
+// everything that outlives a reload: the memory limit, the filter that refuses connections from the
+// Internet, and the reports to systemd (the `notifier`) and to the updater.
 
 import { once } from "node:events";
 import nodeModule from "node:module";
@@ -55,6 +56,7 @@ export interface NodeRunOptions {
   reload(): Promise<Result<Config, readonly string[]>>;
 }
 
+/** The service's injected dependencies. These "ports" have nothing to do with network ports. */
 export interface ServicePorts extends Omit<RunPorts, "log" | "checks" | "waiting"> {
   readonly env: Environment;
   logOf(config: Config): Log;
@@ -79,9 +81,11 @@ export async function runService(
   const memory = new MemoryLimit({ dataDir: config.dataDir, clock, timers: systemTimers, log });
   const ports = { ...given, signal: AbortSignal.any([given.signal, memory.exceeded]) };
 
-  // systemd sets NOTIFY_SOCKET for the installed service.
+  // The installed service, for which systemd sets NOTIFY_SOCKET, also listens on port 80 so that
+  // the dashboard's address needs no port number.
   const shortPort = env.NOTIFY_SOCKET ? HTTP_PORT : undefined;
   let failureCode: number = EXIT.failed;
+  // The filter attaches itself to each server that the node opens.
   const filter = new InternetFilter(ports.clock);
   const reloader: Reloader = new Reloader(run.reload, ports.logOf, (nextConfig) => {
     filter.acceptFrom = nextConfig.acceptFrom;
@@ -93,7 +97,8 @@ export async function runService(
       log: ports.logOf(nextConfig),
       faults: () => [...configurationFaults(reloader), ...filter.faults(), ...memory.faults()],
       waiting: (text) => notifier?.waiting(text),
-      // This exit code tells systemd not to restart the node.
+      // This is called if the Pi's data is too old for this version. Starting again won't help, so
+      // the exit code tells systemd not to restart the node.
       refused: () => {
         failureCode = EXIT.notAllowed;
       },
@@ -151,8 +156,9 @@ async function keepRunning(
   // Set V8's flags only after startup. Once they change, V8 rejects all cached code, including that
   // of Node.js itself.
   setFlagsFromString(`--heap-growing-percent=${HEAP_GROWTH_PERCENT}`);
-  // V8 would put readings straight into the old heap once many of them have survived, as they do
-  // during a catch-up. NODE_OPTIONS doesn't accept this option.
+  // If many readings survive a garbage collection, as they do while catching up with other Pis, V8
+  // allocates all later ones in the old heap, which is rarely collected. This flag prevents that.
+  // It is set here because NODE_OPTIONS doesn't accept it.
   setFlagsFromString("--no-allocation-site-pretenuring");
   memory.start();
 

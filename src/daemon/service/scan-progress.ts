@@ -43,6 +43,7 @@ export async function printScanProgress(
   await pause(systemTimers, LAST_ANSWERS_MS);
   if (signal.aborted) return;
 
+  // Collect the last answers from the kernel's neighbour table.
   await network.scan.read();
   print(describeHosts(network.list().filter(({ state }) => state === "here")));
 }

@@ -125,7 +125,7 @@ export class Watchdog {
 
   private async report(): Promise<void> {
     const { supervisor, check, log } = this.parts;
-    const problem = this.checkEventLoop() ?? (await check());
+    const problem = this.checkAndResetLag() ?? (await check());
     if (this.state === "stopped") return;
 
     const hasChanged = problem !== this.problem;
@@ -145,10 +145,11 @@ export class Watchdog {
   }
 
   /** Returns a description if the event loop was blocked for too long since the last call. */
-  private checkEventLoop(): string | undefined {
+  private checkAndResetLag(): string | undefined {
     // After a block, this may run before the overdue beat, so include that beat's delay too.
     const lagMs = this.worstLagMs();
     this.lagMs = 0;
+    // Keep an overdue beat from counting the same delay again when it fires.
     this.beatDueMs = Math.max(this.beatDueMs, this.parts.clock.monotonicMs());
 
     if (lagMs <= this.periodMs * LAG_SHARE_MAX) return undefined;

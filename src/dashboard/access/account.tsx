@@ -22,6 +22,8 @@ export function AccessOverlays() {
 
 function RefusalNotice() {
   const t = useTexts("common");
+  // `refused` lists the stored sessions and tokens that a Pi has rejected. A link is "unsuitable"
+  // if its token has a type or role that a share link may not have.
   const [firstRefused] = useShared(refused);
   const reason = useShared(hasUnsuitableLink) ? "unsuitable" : firstRefused?.kind;
   if (reason === undefined) return null;

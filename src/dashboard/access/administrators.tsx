@@ -1,5 +1,6 @@
 // The Administrators section of Settings > Access, with dialogs to add and rename administrators
-// and to change their passwords.
+// and to change their passwords. After a password change, `ReviewFullAccess` replaces the dialog,
+// so that the user can revoke anything else that still gives full access to the office.
 
 import type { FunctionComponent, RenderableProps } from "preact";
 import { useState } from "preact/hooks";

@@ -41,7 +41,10 @@ export function useFullAccess(query = ""): Read<Item[]> {
   return useRead(`/v1/full-access${query}`, { keepsPrevious: true });
 }
 
-/** Ends the ticked items, apart from those that the removal ends. It stops at the first failure. */
+/**
+ * Revokes the ticked items, apart from those that the planned removal revokes anyway. It stops at
+ * the first failure.
+ */
 export async function endTicked(list: Read<Item[]>, ticked: Fields): Promise<WriteResult> {
   const items = list.data ?? [];
   for (const { kind, id } of items.filter((item) => item.id in ticked && !endsByDefault(item))) {
@@ -106,6 +109,8 @@ export function FullAccessList({ list, removing = "", successor }: ListProps) {
   const status = <ReadStatus read={list} what="fullAccess" />;
   if (items === undefined) return status;
 
+  // `is_in_use` marks the user's own account, session or token, and the Pi that handled the
+  // request.
   const isLocked = ({ id, on_removal, is_in_use }: Item) => {
     if (on_removal === "ends-unless-kept") return false;
     return on_removal === "ends" || is_in_use || id === successor;

@@ -28,15 +28,18 @@ interface InstallLineProps {
 
 export function InstallLine({ office, code }: InstallLineProps) {
   const t = useTexts("access");
+  // Load the download sources from the "serving" Pi, which the dashboard is connected to.
   const read = useInstaller(askedOrigin());
   const servingInstaller = read.data;
   const [chosenSource, chooseSource] = useState<string>();
   if (servingInstaller === undefined) return <ReadStatus read={read} what="installer" />;
 
+  // Prefer the published release if there is one. Otherwise, an update comes from the Pi with the
+  // newest version, and a new installation comes from the serving Pi.
   const releaseCommand = releaseLine(servingInstaller, code);
   const defaultPiId = code === undefined ? findNewestPi(office) : office.self.id;
-  const id = chosenSource ?? (releaseCommand ? RELEASE : defaultPiId);
-  const pi = office.nodes.get(id);
+  const source = chosenSource ?? (releaseCommand ? RELEASE : defaultPiId);
+  const pi = office.nodes.get(source);
   const options = [...office.nodes.values()]
     .filter((node) => node.state === "online" || node === pi)
     .sort((left, right) => left.name.localeCompare(right.name))
@@ -49,14 +52,16 @@ export function InstallLine({ office, code }: InstallLineProps) {
         <div class="fields">
           <label>
             {t("takeFrom")}
-            <Select options={options} value={id} choose={chooseSource} />
+            <Select options={options} value={source} choose={chooseSource} />
           </label>
         </div>
       )}
-      {pi && id === servingInstaller.node && (
+      {pi && source === servingInstaller.node && (
         <CommandFromPi pi={pi} code={code} installer={servingInstaller} />
       )}
-      {pi && id !== servingInstaller.node && <CommandFromOtherPi key={id} pi={pi} code={code} />}
+      {pi && source !== servingInstaller.node && (
+        <CommandFromOtherPi key={source} pi={pi} code={code} />
+      )}
       {!pi && releaseCommand && <Command line={releaseCommand} code={code} />}
     </>
   );

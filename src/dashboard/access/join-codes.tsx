@@ -107,6 +107,7 @@ export function JoinCodes() {
       : t("expiresOn", { date: format.date(expires_at) });
   };
 
+  // These columns show the creator, the creation date and a menu of actions.
   const lastColumns = useLastColumns(
     nameOf,
     (code) =>

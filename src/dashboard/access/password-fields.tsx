@@ -25,6 +25,7 @@ export function NameField({ name }: { readonly name?: string | undefined }) {
   );
 }
 
+/** `given` fills in the password in advance, which the demo does. */
 export function CurrentPassword(props: { label: string; given?: string | undefined }) {
   return (
     <label>

@@ -34,16 +34,20 @@ export function RemoveAdministrator({ person: { id, name }, close }: Props) {
     );
   }
 
-  const createdIds = list.data
+  // The Pi revokes these items together with the account, unless the request lists them in
+  // `?keep=`.
+  const revokedByDefaultIds = list.data
     .filter(({ on_removal }) => on_removal === "ends-unless-kept")
     .map((item) => item.id);
 
   const submit = async (ticked: Fields) => {
-    // Delete the account last, because users who remove themselves lose their access with it.
+    // `ticked` has a key for the ID of each ticked item. First end those that wouldn't end with the
+    // account. Delete the account last, because users who remove themselves lose their access with
+    // it.
     const ended = await endTicked(list, ticked);
     if (!ended.ok) return ended;
 
-    const kept = createdIds.filter((itemId) => !(itemId in ticked));
+    const kept = revokedByDefaultIds.filter((itemId) => !(itemId in ticked));
     const query = kept.length > 0 ? `?keep=${kept.join(",")}` : "";
     const result = await send("DELETE", `/v1/administrators/${id}${query}`);
     if (result.ok) close(`${t("isRemoved", { name })} ${t("review.again")}`);
@@ -54,7 +58,7 @@ export function RemoveAdministrator({ person: { id, name }, close }: Props) {
     <Dialog title={t("removeTitle", { name })} close={close}>
       <Form button={t("remove")} submit={submit} cancel={() => close()}>
         <p>{t("removeHelp", { name })}</p>
-        {createdIds.length > 0 && <p>{t("revokeCreated", { name })}</p>}
+        {revokedByDefaultIds.length > 0 && <p>{t("revokeCreated", { name })}</p>}
         <FullAccessList list={list} removing={name} />
       </Form>
     </Dialog>

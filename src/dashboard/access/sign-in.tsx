@@ -148,9 +148,11 @@ async function setTimeZone(): Promise<void> {
   const stored = await fetchDocument<{ values: { office?: object } }>("/v1/settings");
   if (!timeZone.includes("/") || "time_zone" in (stored?.values.office ?? {})) return;
 
+  // Unlike `send`, this doesn't open the sign-in dialog if the request is refused.
   await sendIfAllowed("PATCH", "/v1/settings", { office: { time_zone: timeZone } });
 }
 
+/** Closes the dialog, which is shown for as long as `signInRequest` has a value. */
 function close(): void {
   signInRequest.set(undefined);
 }

@@ -52,6 +52,7 @@ export function Tokens({ office }: Props) {
     return expires_at === null ? t("never") : format.date(expires_at);
   };
 
+  // These columns show the creator, the creation date and a menu with this item.
   const lastColumns = useLastColumns(nameOf, (token) => (
     <MenuItem class="danger" onClick={() => setTokenToRevoke(token)}>
       {t("revoke")}
@@ -128,6 +129,7 @@ function TokenForm({ office, created, cancel }: FormProps) {
   const [role, setRole] = useState<TokenDocument["role"]>("view");
 
   const rooms = [...office.rooms.values()];
+  // Leave out the group of rooms that have no floor.
   const floors = floorsOf(rooms, tCommon).filter((floor) => floor.rooms[0]?.floor);
   const buildings = [...new Set(rooms.flatMap(({ building }) => building ?? []))].sort();
   // Each option's value is the JSON of the fields that limit the token to that place.
@@ -182,6 +184,7 @@ function TokenForm({ office, created, cancel }: FormProps) {
 function Secret({ office, created }: Props & { readonly created: NewTokenDocument }) {
   const t = useTexts("access");
   const { role, token } = created;
+  // `lastingUrl` prefers the office's shared address, which still works if this Pi goes offline.
   const shareLink = `${lastingUrl(location.origin, office.self)}/#token=${token}`;
   return (
     <>

@@ -74,7 +74,8 @@ export function App() {
   const visitorAudience = FullScreenView === undefined ? "users" : "everybody";
   const user = useUser();
   const isAdministrator = may(user, "administer");
-  // A wall screen never shows the problems meant for administrators, even if one is signed in.
+  // A full-screen view only replaces the start page ("office"). It never shows the problems meant
+  // for administrators, even if one is signed in.
   const isFullScreen = FullScreenView !== undefined && route.view === "office";
   const audience = isAdministrator && !isFullScreen ? "administrators" : visitorAudience;
   const problems = useProblemsFor(audience, office);
@@ -88,6 +89,8 @@ export function App() {
 
   // A recording only exists in a demo that replays readings from a file.
   const [recording] = office?.recordings.values() ?? [];
+  // If anyone may have registered a phone, `StayRegistered` checks that this phone still is. We
+  // can't rule that out if the office hides its people from this user.
   const mayHavePeople = Boolean(office?.people.size || user?.hides_people);
   const isAccessDenied = user?.you.role === "none";
   const hasContent = office !== undefined || isAccessDenied;
@@ -272,14 +275,18 @@ function useOffice() {
         isOfficeLost.set(next.state === "lost");
         setConnection(next);
       },
+      // A Pi has refused the socket, so check whether the user still has access.
       refused: () => void refreshUser(),
+      // The other Pis to try if this one fails.
       others: () => originsToTry(latest),
+      // The rooms for which we want every new reading. Undefined means all rooms.
       shown: () => ((latest?.rooms.size ?? 0) < LARGE_OFFICE_ROOMS ? undefined : shownRooms()),
       message: (message) => {
         const next = applyMessage(latest, message, performance.now());
         if (next === undefined) return;
 
         if (next.nodes !== latest?.nodes) noteOnlinePis(next);
+        // A snapshot is the first message of each new connection.
         if (message.type === "snapshot") {
           void refreshUser();
           reloadAfterReconnect();

@@ -110,6 +110,7 @@ function NewDeviceCount({ look }: { readonly look: CountLook }) {
     everyMs: NEW_DEVICES_MS,
   });
   const found = read.data ?? [];
+  // A discovery without settings, such as a chip that has no driver, can't be added.
   const count = found.filter(({ settings }) => settings !== null).length;
   if (count === 0) return null;
 

@@ -13,7 +13,10 @@ export type PageRoute =
   /** `part` is the section to scroll to, or "" for none. */
   | { readonly view: "people"; readonly part: string }
   | { readonly view: "settings"; readonly page: SettingsPage; readonly part: string }
-  /** `kind`, `way` and `room` are the user's choices so far. Each is "" until it is chosen. */
+  /**
+   * The user's choices so far: the `kind` of device, such as "plug", the `way` it connects, such as
+   * "wifi", and its `room`. Each is "" until it is chosen.
+   */
   | {
       readonly view: "add-device";
       readonly kind: string;

@@ -6,7 +6,7 @@ import { Shared, useShared } from "./shared.ts";
 const PHONE = matchMedia("screen and (max-width: 46rem)");
 
 const isPhone = new Shared(PHONE.matches);
-// Safari only supports `addEventListener` on media queries from version 14.
+// This call needs Safari 14, which is the oldest version that the dashboard supports.
 PHONE.addEventListener("change", () => isPhone.set(PHONE.matches));
 
 /** Whether the window is as narrow as a phone. */

@@ -1,5 +1,8 @@
 // Checks credentials with a Pi before the dashboard uses them. This applies to the token in a share
 // link, and to any credential that a Pi has refused earlier.
+//
+// A Pi may refuse a valid credential because its data is outdated. Such credentials therefore wait
+// in the observable list `refused`, and are retried until a Pi accepts them.
 
 import type { AccessDocument } from "#office/access/schemas";
 import { Shared } from "../browser/shared.ts";
@@ -29,7 +32,8 @@ let retryTimer: number | undefined;
 export function watchCredentials(): Promise<void> {
   refused.listen(() => retryRefusedAfter(FIRST_PAUSE_MS));
 
-  // Remember the setup code, since a phone may reload the page while a password manager is open.
+  // Setting `signInRequest` opens the sign-in dialog. Remember its setup code, since a phone may
+  // reload the page while a password manager is open.
   const setupCode = readStored(SETUP_STORAGE, "sessionStorage");
   if (typeof setupCode === "string") signInRequest.set({ setupCode });
   signInRequest.listen((request) => store(SETUP_STORAGE, request?.setupCode, "sessionStorage"));
@@ -51,6 +55,8 @@ async function takeSecretFromAddress(): Promise<void> {
 
 /** Only replaces the stored token with a valid one, because any website can open a share link. */
 async function checkShareLink(token: string): Promise<void> {
+  // Ask the Pi that the dashboard is using for its office's ID, so that the token is only ever sent
+  // to that office. If the Pi doesn't respond, try again.
   const office = await officeAt(askedOrigin());
   if (office === undefined) return void setTimeout(() => checkShareLink(token), FIRST_PAUSE_MS);
 
@@ -72,6 +78,7 @@ function retryRefusedAfter(pauseMs: number): void {
 
 async function retry(stored: StoredToken): Promise<void> {
   const role = await fetchRole(stored);
+  // The credential may have been replaced while we were waiting for the response.
   if (role !== undefined && refused.value.includes(stored)) accept(stored, role);
 }
 

@@ -20,6 +20,7 @@ export const credential = new Shared(storedByKind.session ?? storedByKind.token)
 
 /** The credentials that a Pi has refused. They stay stored, as that Pi's data may be outdated. */
 export const refused = new Shared<readonly StoredToken[]>([]);
+// Every `refused.set` below therefore also updates `credential`, even if no refusal has changed.
 refused.listen(chooseCredential);
 
 /** Set while the sign-in dialog is open. With a setup code, the dialog sets up the office. */

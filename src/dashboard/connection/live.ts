@@ -4,6 +4,14 @@
 // and shortly afterwards a few other Pis. Each of these sockets is an "attempt", and the first one
 // to deliver a snapshot becomes the live socket. If none does, the client retries with exponential
 // backoff. A new round also starts when the live socket closes or goes silent.
+//
+// When the `credential` changes, as after signing in, a single attempt goes to the same Pi while
+// the old socket stays open. That is the only time when an attempt and a live socket exist
+// together.
+//
+// This client also chooses the Pi to which the page sends its HTTP requests, which `askedOrigin`
+// returns. `setServingPi` selects the Pi of the live socket. Without a socket, `setAnsweringPi`
+// selects a Pi that at least responds to HTTP, so that people can sign in.
 
 import { REMOVED_STATUS } from "#base/removed";
 import { parseJson } from "#base/text/json";
@@ -113,6 +121,7 @@ export class LiveClient {
     this.cancelAttempts();
     this.setState({ state: "connecting" });
     this.tried = "home";
+    // Clear the cache of `officeAt`, which may hold a hanging request to a Pi without power.
     forgetOffices();
 
     void this.attempt(this.home);
@@ -141,6 +150,7 @@ export class LiveClient {
       // because a different machine may have taken its address.
       this.open(origin, wasOnline(origin) ? [LIVE_PROTOCOL, `bearer.${current.token}`] : []);
     } else if (this.socket !== undefined) {
+      // The credential has changed, and the current Pi doesn't respond or isn't in its office.
       this.reconnect();
     } else if (office !== undefined && this.listener.others().length === 0) {
       // The stored token is from an office that used to be at the page's address.
@@ -166,7 +176,8 @@ export class LiveClient {
 
     socket.onclose = () => {
       this.attempts.delete(socket);
-      // Drop the live socket too, because it still has the rights of the previous credential.
+      // An attempt with a new credential has failed. Drop the live socket too, because it still has
+      // the rights of the previous credential.
       if (this.socket !== undefined) return this.reconnect();
 
       void this.checkForRefusal(origin);
@@ -224,6 +235,7 @@ export class LiveClient {
     this.restartSilenceTimer();
 
     if (!isSamePi) setServingPi(origin, snapshot);
+    // Download the files that are loaded on demand, so that all views still open after a failover.
     keepPageFiles();
     this.listener.message(snapshot);
 
@@ -262,8 +274,9 @@ export class LiveClient {
   }
 
   /**
-   * Finds out whether only the socket fails. A proxy sends an error if its Pis are off, so this
-   * requests a path at which every running Pi responds with 200, whoever asks.
+   * Finds out whether the Pi is unreachable, or only its WebSocket is blocked. Every running Pi
+   * responds to `ACCESS_PATH` with 200, whoever asks. Any other status may come from a proxy whose
+   * Pis are off.
    */
   private async findLossReason(): Promise<void> {
     const triedCredential = credential.value;

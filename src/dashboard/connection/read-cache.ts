@@ -18,7 +18,8 @@ writeCount.listen(() => reloadWhere((query) => !isHistory(query)));
 let previousCredential = credential.value;
 credential.listen((next) => {
   // A visitor's data is public, so it can stay until its replacement arrives. Clearing it would
-  // close the very form that has asked the user to sign in.
+  // close the very form that has asked the user to sign in. Data that was loaded with a credential
+  // is cleared at once.
   if (previousCredential === undefined) reloadWhere(() => true);
   else void readCache.resetQueries();
 
@@ -31,7 +32,10 @@ export function reloadHistory(): void {
   reloadWhere(isHistory);
 }
 
-/** Reloads what may have changed or failed meanwhile, or is still waiting for a lost Pi. */
+/**
+ * Reloads all reads, except charts and reports that have finished loading. One that is still
+ * loading may be waiting for the Pi that we lost.
+ */
 export function reloadAfterReconnect(): void {
   reloadWhere((query) => {
     const { status, fetchStatus } = query.state;
@@ -41,6 +45,7 @@ export function reloadAfterReconnect(): void {
 
 function reloadWhere(predicate: (query: Query) => boolean): void {
   // Invalidating a query doesn't restart its first request, whose answer may already be outdated.
+  // So we cancel such requests first.
   void readCache.cancelQueries({
     predicate: (query) => query.state.data === undefined && predicate(query),
   });

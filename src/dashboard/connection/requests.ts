@@ -1,5 +1,9 @@
 // Sends the dashboard's requests to the REST API, with the user's credential. Use `send` for a
 // user's action, because it asks them to sign in if necessary, and `apiFetch` for a raw response.
+//
+// The credential is an administrator's session, or an API token from a share link. A user without
+// one is a visitor. Requests go to the Pi that sends the live data (`askedOrigin`), which after a
+// failover isn't the Pi that the page was loaded from.
 
 import type { TFunction } from "i18next";
 import type { ErrorResponse } from "#api/schemas";
@@ -127,6 +131,8 @@ export async function apiFetch(path: string, options: RequestOptions = {}): Prom
   const reply = await fetchIfTrusted(current, path, options);
   if (reply.status !== UNAUTHORIZED || options.origin !== undefined) return reply;
 
+  // Wait in case a password change is replacing the session. `noteRefusal` then sets the refused
+  // credential aside, so the retry uses another one or none, and can't loop forever.
   await renewal;
   noteRefusal(current);
   return apiFetch(path, options);
@@ -186,6 +192,7 @@ function fetchAs(
  * browser only has cookies for that origin. If this fails, it asks the other Pi without the cookie.
  */
 export async function fetchWithCookie(path: string): Promise<WriteResult> {
+  // `apiUrl` only changes the path if requests currently go to another Pi.
   if (apiUrl(path) !== path) {
     const request = resultOf(apiFetch(path, { origin: location.origin }));
     const timeout = new Promise<undefined>((resolve) => setTimeout(resolve, OWN_ADDRESS_MS_MAX));

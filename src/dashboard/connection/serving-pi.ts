@@ -20,7 +20,7 @@ const KEEP_FILES_AFTER_MS = 1_000;
 /** The origin of the serving Pi. Empty if it is the page's own origin. */
 let servingOrigin = "";
 let requests = new AbortController();
-let hasAllFiles = false;
+let hasCachedPageFiles = false;
 /** For every origin that a Pi has ever had, whether the latest data shows an online Pi there. */
 const onlineOrigins = new Map<string, boolean>();
 const offices = new Map<string, { askedMs: number; office: Promise<string | undefined> }>();
@@ -87,7 +87,10 @@ export function officeAt(origin: string): Promise<string | undefined> {
   return office;
 }
 
-/** Clears the cache of `officeAt`, whose request to a Pi without power would hang for minutes. */
+/**
+ * Clears the cache of `officeAt`. It can hold a pending request to a Pi that has lost power, which
+ * would keep later callers waiting.
+ */
 export function forgetOffices(): void {
   offices.clear();
 }
@@ -112,7 +115,10 @@ export function setServingPi(origin: string, { self, nodes }: LiveSnapshot): voi
   );
 }
 
-/** Directs requests to a responding Pi while there is no live data, so that people can sign in. */
+/**
+ * Makes any Pi that responds the serving Pi, so that people can sign in while there is no live
+ * data. Unlike `setServingPi`, this needs no snapshot and aborts no requests.
+ */
 export function setAnsweringPi(origin: string): void {
   servingOrigin = origin === location.origin ? "" : origin;
 }
@@ -133,9 +139,9 @@ export function originOf({ api }: NodeDocument): string | undefined {
 /** Caches the files that are loaded on demand, so that all views still open after a failover. */
 export function keepPageFiles(): void {
   const fetchAll = async () => {
-    if (hasAllFiles) return;
+    if (hasCachedPageFiles) return;
     await cacheFiles(await listPageFiles());
-    hasAllFiles = true;
+    hasCachedPageFiles = true;
   };
   // After a failure, the next connection tries again.
   setTimeout(() => fetchAll().catch(() => {}), KEEP_FILES_AFTER_MS);

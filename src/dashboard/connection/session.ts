@@ -1,4 +1,5 @@
-// Starts and ends an administrator's session.
+// Starts and ends an administrator's session. These requests carry a password or a token, so they
+// use `fetchIfTrusted`, which first checks that the Pi belongs to the expected office.
 
 import type { NewSessionDocument } from "#office/access/schemas";
 import { credential, forgetCredential, keepCredential, type StoredToken } from "./credential.ts";
@@ -22,6 +23,7 @@ interface Account {
   readonly password: string;
 }
 
+/** The setup form. It also asks what visitors may do, and who may see people and hosts. */
 interface SetupAnswers extends Account {
   readonly visitors: string | undefined;
   readonly people_and_hosts: string | undefined;
@@ -47,6 +49,7 @@ export function changeOwnPassword(
   { id, name, password }: Account & { readonly id: string },
   currentPassword: string,
 ): Promise<WriteResult> {
+  // Other requests that are refused in the meantime wait for the new session.
   return whileRenewing(async (session) => {
     const body = { password, current_password: currentPassword };
     const request = { method: "PUT", body, signal: timeoutSignal() } as const;
@@ -89,8 +92,9 @@ async function startSession(
 }
 
 /**
- * Returns a signal that only aborts after a timeout. By default, a request is aborted with the live
- * socket, but the Pi closes that socket when the password changes.
+ * Returns a signal that only aborts after a timeout. By default, requests are aborted when the
+ * WebSocket for live updates closes. The Pi closes it when the password changes, so we would never
+ * see that request's response.
  */
 function timeoutSignal(): AbortSignal {
   const request = new AbortController();

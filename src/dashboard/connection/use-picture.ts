@@ -6,15 +6,19 @@ import { apiUrl } from "./serving-pi.ts";
 import { type Read, useRead } from "./use-read.ts";
 import { useUser } from "./user.ts";
 
-/** Loads the `src` for the picture at an API path. There is no data without a path. */
+/**
+ * Returns the `src` for the picture at an API path in `data`, which is undefined without a path.
+ */
 export function usePicture(path: string | undefined): Read<string> {
   const user = useUser();
+  // `user.visitor` describes the access that this browser would have without signing in.
   const needsToken = user?.visitor.role === "none";
   const read = useRead(path ?? "", {
     isPaused: path === undefined || !needsToken,
     load: (signal) => loadDataUrl(apiFetch(path ?? "", { signal })),
   });
 
+  // If no token is needed, nothing is fetched here, and the `img` loads the API's URL itself.
   return path && user && !needsToken ? { ...read, data: apiUrl(path) } : read;
 }
 

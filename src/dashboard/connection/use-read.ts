@@ -29,7 +29,10 @@ export interface Read<T> {
   readonly data: T | undefined;
   /** Why the latest request failed, after its retries. */
   readonly failure: FailedRequest | undefined;
-  /** True until a request ends. Any data so far was loaded for another component or path. */
+  /**
+   * True until a request for this path has ended since the component began to read it. Any data
+   * before that was loaded for another component or path.
+   */
   readonly isProvisional: boolean;
   /** Loads the data now, or waits for the request that is under way. Never rejects. */
   reload(): Promise<void>;
@@ -60,12 +63,14 @@ export function useRead<T>(path: string, options: ReadOptions<T> = {}): Read<T> 
   useLayoutEffect(() => observer.setOptions(query));
   useLayoutEffect(() => observer.subscribe(redraw), []);
 
-  // A query without data forgets its error during each new attempt, so the message would flicker.
+  // A query without data forgets its error during each new attempt. We remember the error, so that
+  // the message doesn't flicker.
   const failure = useRef<FailedRequest | undefined>(undefined);
   const hasOnlyFailed = result.errorUpdateCount > 0 && result.dataUpdatedAt === 0;
   failure.current = result.error ?? (hasOnlyFailed ? failure.current : undefined);
 
   return {
+    // If this path has never loaded, don't show the previous path's data next to the error.
     data: hasOnlyFailed ? undefined : result.data?.document,
     failure: failure.current,
     isProvisional: !result.isFetchedAfterMount,
@@ -85,7 +90,10 @@ export function joinReads<A, B>(first: Read<A>, second: Read<B>): Read<readonly 
   };
 }
 
-/** What the cache holds. The library doesn't accept undefined, which an empty response gives. */
+/**
+ * Wraps a document for the cache. An empty response gives undefined, which the library doesn't
+ * accept as data.
+ */
 interface Answer<T> {
   readonly document: T;
 }
@@ -115,7 +123,10 @@ function describeQuery<T>(
   };
 }
 
-/** Rejects with a `FailedRequest`. Old browsers lack `AbortSignal.any` and `.timeout`. */
+/**
+ * Runs `load` with a time limit, and rejects with a `FailedRequest` if it fails. The signals are
+ * combined by hand, because old browsers lack `AbortSignal.any` and `.timeout`.
+ */
 async function loadInTime<T>(
   load: NonNullable<ReadOptions<T>["load"]>,
   cancellation: AbortSignal,

@@ -39,6 +39,8 @@ showsFirstSteps.listen((isShown) => store(FIRST_STEPS_STORAGE, isShown || undefi
  */
 export async function refreshUser(): Promise<void> {
   const attempt = ++latestAttempt;
+  // Ask both without and with the credential. `piFetch` sends none, whereas `fetchDocument` adds
+  // it.
   const asVisitor = documentOf<AccessDocument>(piFetch(ACCESS_PATH));
   const [visitorAccess, access] = await Promise.all([
     asVisitor,
@@ -66,6 +68,7 @@ export function may(user: User | undefined, right: Right, room?: string): boolea
 
   const { you, visitor } = user;
   if (you.role === "admin") return true;
+  // A user with a limited token can still do whatever visitors can.
   if (right === "use" && visitor.role === "use") return true;
 
   // A token with the role "use" grants both "use" and "switch", but only in the rooms it covers.
@@ -74,7 +77,7 @@ export function may(user: User | undefined, right: Right, room?: string): boolea
   return reachesPlace(you, { ...placeOfRoom(room), room });
 }
 
-/** Whether the office hides people and hosts from the user. Both live lists are then empty. */
+/** Whether the office hides people and hosts from the user. The Pi then sends both lists empty. */
 export function useHidesPeople(): boolean {
   return useUser()?.hides_people === true;
 }

@@ -79,7 +79,10 @@ function groupByRoom(actuators: LiveOffice["actuators"]): ReadonlyMap<string, Ac
   );
 }
 
-/** Replaces the reading in the reason, which dates from the switch, with the current reading. */
+/**
+ * A reason quotes the reading from when the actuator was switched. This puts in the current
+ * reading.
+ */
 function withCurrentValue(
   actuator: ActuatorDocument,
   { readings }: RoomDocument,
@@ -272,6 +275,7 @@ export function RoomActuators({ actuators, room, shownNext }: PanelProps) {
 function RoomActuator({ actuator, all, explanation }: ActuatorProps) {
   const locale = useLocale();
   const { t, format } = locale;
+  // Only valves and air conditioners ("units") have a `setpoint`. It is null until they confirm it.
   const { kind, state, desired, sent, mode, room, reason, setpoint, unit_mode } = actuator;
   const setting = [
     unit_mode && t(`unitModes.${unit_mode}`),
@@ -279,6 +283,8 @@ function RoomActuator({ actuator, all, explanation }: ActuatorProps) {
   ];
 
   const [spanS, setSpanS] = useState<number>(OVERRIDE_DEFAULT_S);
+  // Besides ending an override, "auto" resets a tripped protection, such as an overload. It also
+  // lifts the limit on a heater that didn't seem to warm its room.
   const { switchTo, error } = useSwitch(actuator);
   const title = titleOf(actuator, all, locale);
   const manualState = WAITS_TO_RUN.includes(reason.type) ? "on" : (desired ?? "off");
@@ -413,6 +419,8 @@ export function nextChangeText(
   if (next.type === "threshold" && next.job !== undefined) {
     if (next.to === "off" && actuators.some(regulatesItself)) return t("unitRegulates");
 
+    // In a room that shows 20.5 °C, it would be confusing to say that heating starts at 20.5 °C. We
+    // say "Heating starts if the room gets any cooler" instead.
     const currentText = quantity(next.kind, Number(room.readings[next.kind]?.value));
     const isReached = next.to === "on" && currentText === quantity(next.kind, next.value);
     if (isReached) return t(`atThreshold.${next.job}`);

@@ -39,6 +39,7 @@ function usePartitionedMesh(
   servingPi: string,
 ): PartitionedMesh | undefined {
   const t = useTexts("demo");
+  // `apart` stays true after a partition has ended, until the Pis agree again.
   if (!state?.apart) return undefined;
 
   return {

@@ -7,7 +7,10 @@ import { useLocale, useTexts } from "../texts/locale.ts";
 
 const CAPTIONS_MAX = 6;
 
-/** The dashboard adds the "serving" event itself, because only it knows when it has failed over. */
+/**
+ * "serving" means that the dashboard has switched to another Pi. Only the dashboard knows that, so
+ * it adds this event itself.
+ */
 type CaptionEvent = Omit<DemoEvent, "type"> & { readonly type: DemoEvent["type"] | "serving" };
 
 /** Lists the latest events, with the newest first. `servingPi` is a Pi's name, not its ID. */

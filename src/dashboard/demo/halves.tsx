@@ -9,7 +9,11 @@ import type { DemoControls } from "./use-demo.ts";
 /** The targets to choose from in each half. */
 const TARGETS_C = [20, 22, 24] as const;
 
-/** Shows each half with its Pis and the target that they currently know. */
+/**
+ * Shows each half with its Pis and the target that they currently know. A half's `page` is the
+ * dashboard address of one of its Pis, or null if none is running. `ask` sends a request to the
+ * demo's API.
+ */
 export function Halves({ demo: { state, ask } }: { demo: DemoControls }) {
   const t = useTexts("demo");
   const { format } = useLocale();

@@ -51,6 +51,8 @@ export function AddDevice({ office, ...answers }: Props) {
     );
   }
 
+  // `ways` are the usual ways to connect this kind of device, such as "bluetooth". `ifNotFound`
+  // lists further ways, whose forms add a device that the Pis don't discover.
   const { ways, ifNotFound = [] } = DEVICE_KINDS[kind];
   const title = t(`kinds.${kind}.title`);
   const href = addDeviceHref({ kind, room });

@@ -12,6 +12,8 @@ import { useTexts } from "../texts/locale.ts";
 /** Asks whether a thermometer that was added automatically measures the air in its room. */
 export function ConfirmThermometer({ device }: { readonly device: DeviceDocument }) {
   const t = useTexts("devices");
+  // The setting looks like `{ temperature: "unconfirmed" }`. The answer replaces each "unconfirmed"
+  // with true or false.
   const answerWith = ({ counts }: { readonly counts: boolean }) =>
     editDevice(device.id, (settings) => {
       const before = settings.counts_for_room;

@@ -83,9 +83,10 @@ export function DeviceForm({ office, id, settings, room }: Props) {
 
   const schema = platform.settings;
   const hasKey = HAS_KEY.test(platform.name);
+  // No schema lists the password. It is offered for a login, for switching by URL, or as a key.
   const hasPassword = schema.properties?.username || schema.properties?.on_url || hasKey;
   const pi = office.nodes.get(String(values.node));
-  const nameOf = (value: unknown) =>
+  const optionLabel = (value: unknown) =>
     office.nodes.get(String(value))?.name ?? titleOf(String(value));
   const i2cPlatforms = platforms.filter((candidate) => candidate.settings.properties?.i2c_bus);
   const rooms = [...office.rooms.keys()].sort().map((key) => ({ key, name: roomName(key) }));
@@ -98,7 +99,9 @@ export function DeviceForm({ office, id, settings, room }: Props) {
       i2cPlatforms.includes(platform) && {
         platform: { enum: i2cPlatforms.map(({ name }) => name) },
       }),
-    node: { enum: [...office.nodes.keys()].sort((a, b) => nameOf(a).localeCompare(nameOf(b))) },
+    node: {
+      enum: [...office.nodes.keys()].sort((a, b) => optionLabel(a).localeCompare(optionLabel(b))),
+    },
     ...(!id && { place: { default: pi && roomName(pi.room), suggestions }, name: {} }),
     ...schema.properties,
     ...(hasPassword && { password: {} }),
@@ -117,7 +120,7 @@ export function DeviceForm({ office, id, settings, room }: Props) {
       return { title: tAddDevice("fields.safe.title"), help: tAddDevice(`safeState.${help}`) };
     }
 
-    // Prefer the platform's own texts for this field to those that all platforms share.
+    // Prefer the platform's own texts, such as "relay/pin", to the shared ones, such as "pin".
     for (const key of [path.replace(".", "/"), hasKey && name === "password" ? "key" : name]) {
       const text = (part: string) => optionalText(tAddDevice, `fields.${key}`, part);
       const title = text("title");
@@ -166,6 +169,8 @@ export function DeviceForm({ office, id, settings, room }: Props) {
 
   const update = async () => {
     const base = { ...baseSettings, password: settings.password };
+    // `saveEdit` merges the edits into the latest version. If someone else has changed the same
+    // field, it asks the user in `conflictDialog`, which uses `labelOf` and `textOf`.
     const result = await saveEdit<DeviceDetailsDocument>(`/v1/devices/${id}`, {
       base,
       edited: { ...values, password: values.password || undefined },
@@ -178,7 +183,7 @@ export function DeviceForm({ office, id, settings, room }: Props) {
       labelOf: (path) => field(pathOf(path.join(".")), "").title,
       textOf: ([name = ""], value) =>
         fields[name]?.enum
-          ? nameOf(value)
+          ? optionLabel(value)
           : formTexts.value(fields[name] ?? {}, pathOf(name), value),
     });
     if (result.ok) {
@@ -215,7 +220,7 @@ export function DeviceForm({ office, id, settings, room }: Props) {
 
   return (
     <FormContext.Provider
-      value={{ texts: { ...formTexts, field, word: nameOf }, mistakes, office, rooms }}
+      value={{ texts: { ...formTexts, field, word: optionLabel }, mistakes, office, rooms }}
     >
       <Form button={formTexts.t("save")} success={formTexts.t("saved")} submit={submit}>
         <div class="office-settings">

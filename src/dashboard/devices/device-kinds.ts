@@ -5,7 +5,10 @@ import type { Catalogues } from "#base/language/catalogues";
 import type { Values } from "#base/settings/values";
 import type { IconName } from "../parts/icon.tsx";
 
-/** A way to connect a device. It leads either to instructions for discovery, or to a form. */
+/**
+ * A way to connect a device, such as "bluetooth". It leads either to instructions for discovery, or
+ * to a form. The names are the keys of the wizard's translated texts.
+ */
 export type Way = keyof Catalogues["add-device"]["ways"];
 
 interface DeviceKind {
@@ -34,6 +37,10 @@ export const DEVICE_KINDS: Readonly<Record<keyof Catalogues["add-device"]["kinds
   own: { icon: "settings", ways: ["serial", "push", "mqtt_sensor", "i2c"] },
 };
 
+/**
+ * A switch between a GPIO pin and ground. The pin is low while the switch is closed, so its value
+ * is inverted.
+ */
 const CONTACT = { platform: "gpio", kind: "contact", pull: "up", inverted: true };
 const PRESETS: Readonly<Partial<Record<Way, Values>>> = {
   motion: { platform: "gpio", kind: "motion", motion: { filters: [{ delayed_off: "1min" }] } },
@@ -50,7 +57,10 @@ const PRESETS: Readonly<Partial<Record<Way, Values>>> = {
   i2c: { platform: "bme280" },
 };
 
-/** Returns the initial settings for a way's form. Most ways are named after their platform. */
+/**
+ * Returns the initial settings for a way's form. The `platform` selects the driver, and has the
+ * same name as the way unless a preset overrides it.
+ */
 export function initialSettings(way: Way): Values {
   return { platform: way, ...PRESETS[way] };
 }

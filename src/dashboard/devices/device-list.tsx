@@ -70,6 +70,9 @@ export function DeviceList({ office, room, pi }: Props) {
  */
 export function useDeviceRows({ office, room, pi }: Props): Read<readonly DeviceRow[]> {
   const locale = useLocale();
+  // The query only filters the readings, so the devices are filtered below. A room also lists
+  // devices from elsewhere that have readings in it. A Pi lists its own devices (`node`), and those
+  // that it is currently handling (`served_by`).
   const { devices, readings, read } = useDevices(
     office,
     room ? `?room=${room}` : pi && `?node=${pi}`,
@@ -105,6 +108,10 @@ interface TableProps {
   readonly without?: "room" | "pi";
   /** The filter options of the tiles above the table, if it has any. */
   readonly counted?: RowFilter<DeviceRow>["options"];
+  /**
+   * A prefix for the URL parameters in which the table keeps its state, for pages with several
+   * tables.
+   */
   readonly queryPrefix?: string;
 }
 

@@ -37,7 +37,7 @@ export function DevicePage({ office, id }: { office: LiveOffice; id: string }) {
   const failure = <ReadFailure read={read} what="devices" />;
   if (device === undefined) {
     if (read.failure) return failure;
-    // The previous view's list doesn't contain a device that has just been added.
+    // A provisional list was loaded for the previous page, so it may lack a newly added device.
     if (devices === undefined || read.isProvisional) return <Loading />;
 
     return (
@@ -56,6 +56,7 @@ export function DevicePage({ office, id }: { office: LiveOffice; id: string }) {
   // Leave out a relay's state, because the actuator's panel below already shows it.
   const values = deviceReadings.filter(({ kind }) => kind !== "relay");
 
+  // An actuator's panel (`RoomActuators`) shows its problems, so the page doesn't repeat them.
   const actuator = office.actuators.get(id);
   const room = office.rooms.get(device.room);
   // After a failover, `served_by` differs from the Pi that the device was added to.

@@ -51,6 +51,8 @@ export function DeviceMenu({ office, device }: Props) {
   const texts = useNameAndRoomTexts();
   const { saveEdit, conflictDialog } = useSaveEdit();
   const valuesOf = ({ name, room }: DeviceDocument) => ({ name, room });
+  // `base` holds the values from when the dialog opened, so that `saveEdit` can detect whether
+  // someone else has changed them since.
   const [base, setBase] = useState(valuesOf(device));
   if (!may(useUser(), "administer")) return null;
 
@@ -120,7 +122,11 @@ export function DeviceMenu({ office, device }: Props) {
   );
 }
 
-/** Shows a device's settings form, and a collapsed section for each adjustable channel. */
+/**
+ * Shows a device's settings form, and a collapsed section for each adjustable channel. Those are
+ * the channels that can be "ruled out", which means left out of their room's value. The form never
+ * gets the real password, only the placeholder "(set)".
+ */
 export function DeviceActions({
   office,
   device,
@@ -244,6 +250,7 @@ function Calibrate({ reading }: { readonly reading: ReadingDocument }) {
   const { device: id, channel, kind, room } = reading;
   const read = useRead<ReadingDocument[]>(`/v1/readings?kind=${kind}`, { everyMs: REFERENCES_MS });
   const sameKind = read.data ?? [];
+  // This is the key of the reference sensor, or "" if the user types in a value.
   const [chosen, setChosen] = useState("");
 
   const others = sameKind

@@ -1,5 +1,8 @@
 // Lists the devices that the Pis have discovered but that haven't been added yet, each with a short
 // form for adding it. Only administrators see the list.
+//
+// A discovered device's `what` describes it in English, and `diagnosis` has the codes for
+// translating that text. `where` is its address, and `node` is the Pi that found it.
 
 import type { TFunction } from "i18next";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
@@ -188,7 +191,7 @@ function AddDiscoveredForm({ office, room: chosen, found, settings }: AddFormPro
   const tCommon = useTexts("common");
   const t = useTexts("devices");
   // Keep the first suggestion, so that the buttons don't move if another Pi becomes the nearest.
-  const [proposed] = useState(chosen ?? office.nodes.get(found.node)?.room ?? office.self.room);
+  const [proposedRoom] = useState(chosen ?? office.nodes.get(found.node)?.room ?? office.self.room);
   const measures = (kind: string) => found.values.some((value) => value.kind === kind);
 
   const addDevice = async ({ room: typed = "", ...answers }: Fields) => {
@@ -208,15 +211,19 @@ function AddDiscoveredForm({ office, room: chosen, found, settings }: AddFormPro
     const device = { ...settings, ...answers, name, room };
 
     // A 1-Wire thermometer keeps its ID when it moves to another Pi, so update the existing device.
-    const moved = settings.platform === "w1" && existing.document[found.id];
-    const result = await (moved
-      ? send("PATCH", `/v1/devices/${found.id}`, patchBetween(moved, { ...moved, ...device }) ?? {})
+    const movedDeviceSettings = settings.platform === "w1" && existing.document[found.id];
+    const result = await (movedDeviceSettings
+      ? send(
+          "PATCH",
+          `/v1/devices/${found.id}`,
+          patchBetween(movedDeviceSettings, { ...movedDeviceSettings, ...device }) ?? {},
+        )
       : send("POST", "/v1/devices", { ...device, device_id: found.id }));
     if (result.ok) location.hash = deviceHref(found.id);
     return result;
   };
 
-  const places = (["window", "door"] as const).map(
+  const mountingOptions = (["window", "door"] as const).map(
     (place) => [place, tCommon(`contacts.${place}`)] as const,
   );
   return (
@@ -228,7 +235,7 @@ function AddDiscoveredForm({ office, room: chosen, found, settings }: AddFormPro
         <Choice
           label={t("whichPlace")}
           name="mounted_on"
-          options={[["", "…"], ...places]}
+          options={[["", "…"], ...mountingOptions]}
           required
         />
       )}
@@ -238,12 +245,15 @@ function AddDiscoveredForm({ office, room: chosen, found, settings }: AddFormPro
           <input name="password" type="password" autocomplete="new-password" required />
         </label>
       )}
-      <RoomChoice office={office} proposed={proposed} />
+      <RoomChoice office={office} proposed={proposedRoom} />
     </Form>
   );
 }
 
-/** Asks what a plug switches, and warns if the plug is a poor choice for a heater. */
+/**
+ * Asks what a plug switches. For a heater, it warns if nothing would switch the plug off when all
+ * Pis fail.
+ */
 function KindChoice({ settings }: Pick<AddFormProps, "settings">) {
   const tCommon = useTexts("common");
   const t = useTexts("devices");

@@ -34,7 +34,10 @@ export function RoomNames({ office, id }: { office: LiveOffice; id: string }) {
   );
 }
 
-/** Sets the form's `room` field to a room's name. Tapping a room also submits the form. */
+/**
+ * Sets the form's `room` field to a room's name. Tapping a room also submits the form. `proposed`
+ * is the key of the room that is listed first and selected initially.
+ */
 export function RoomChoice({ office, proposed }: { office: LiveOffice; proposed: string }) {
   const t = useTexts("devices");
   const [typed, setTyped] = useState("");

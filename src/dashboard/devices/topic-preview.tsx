@@ -22,6 +22,8 @@ export function TopicPreview({ settings }: { readonly settings: Values }) {
   const t = useTexts("add-device");
   const locale = useLocale();
   const read = usePreview(settings);
+  // `problem` is an English sentence, and `fault` has the data for translating it. `retained` means
+  // that the broker had stored the message, so it may be old.
   const { message, problem, fault, retained, values = [] } = read.data ?? {};
 
   return (

@@ -16,7 +16,7 @@ type Room = Received<RoomDocument>;
 
 /** The rooms on one floor. An office without floors has a single group with an empty title. */
 export interface Floor {
-  /** See `floorKey`. */
+  /** `FLOOR`, `BUILDING/FLOOR`, or "" for the rooms that have neither. */
   readonly key: string;
   readonly title: string;
   readonly rooms: readonly Room[];
@@ -58,6 +58,9 @@ export function floorFilter<Row extends { readonly room: RoomDocument }>(
       title,
       matches: ({ room }: Row) => floorKey(room) === key,
     }));
+
+    // Only offer a whole building if that differs both from a single floor and from the whole
+    // office.
     if (building === "" || buildingFloors.length === 1 || buildings.size === 1) return floorOptions;
 
     const matches = ({ room }: Row) => room.building === building;

@@ -29,8 +29,11 @@ export function HowToGetPermission({ to }: { readonly to: Right }) {
   const user = useUser();
   if (user === undefined) return null;
 
-  const isOutside = to === "use" && user.visitors === "use" && user.visitor.kind === "stranger";
-  return <SignInNote text={isOutside ? t("joinOfficeNetwork") : t(`whoMay.${to}`)} />;
+  // `user.visitors` is the role that the office gives to anyone on its network. A "stranger" is
+  // outside that network, and would only have to join it to get the right "use".
+  const onlyNeedsOfficeNetwork =
+    to === "use" && user.visitors === "use" && user.visitor.kind === "stranger";
+  return <SignInNote text={onlyNeedsOfficeNetwork ? t("joinOfficeNetwork") : t(`whoMay.${to}`)} />;
 }
 
 /** Shows a note about missing rights, followed by a sign-in button. */

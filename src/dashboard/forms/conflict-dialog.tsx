@@ -34,6 +34,7 @@ export function ConflictDialog({ conflicts, texts, answer }: ConflictQuestion) {
     answer(conflicts.filter(({ path }) => choices.get(path.join()) === "theirs"));
   };
   const textOf = ({ path, base }: FieldConflict, value: unknown) => {
+    // `base` is the value before either edit. If there was one, a missing value has been removed.
     if (value === undefined) return t(`editConflict.${base === undefined ? "unset" : "removed"}`);
     return texts.textOf?.(path, value) ?? String(value);
   };

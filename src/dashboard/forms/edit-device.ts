@@ -12,13 +12,18 @@ export function editDevice(
   id: string,
   edit: (settings: DeviceSettings) => DeviceSettings,
 ): Promise<WriteResult> {
+  // `patchLatest` fetches the device, and sends the JSON Merge Patch that the callback returns. An
+  // empty patch means that there is nothing to save, and undefined makes the edit fail.
   return patchLatest<DeviceDetailsDocument>(
     `/v1/devices/${id}`,
     ({ settings }) => settings && (patchBetween(settings, edit(settings)) ?? {}),
   );
 }
 
-/** Toggles whether a reading counts for its room, leaving the device's other `channels` alone. */
+/**
+ * Toggles whether a reading contributes to its room's values. `channels` names all the values that
+ * the device measures, so that the others can keep their setting.
+ */
 export function toggleCounting(reading: ReadingDocument, channels: readonly string[]) {
   const { device, channel, counts_for_room: counts } = reading;
   return editDevice(device, (settings) => ({

@@ -13,6 +13,7 @@ export interface FormContext {
   readonly mistakes: ReadonlyMap<string, InputMistake>;
   /** Whether the form has unsaved changes. */
   readonly hasDraft?: boolean;
+  /** The time zone that the office uses if its settings name none. */
   readonly defaultZone?: string | undefined;
   readonly office: LiveOffice;
   readonly rooms: readonly { readonly key: string; readonly name: string }[];

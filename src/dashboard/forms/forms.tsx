@@ -12,6 +12,7 @@ import { SignInAfter } from "./allowed.tsx";
 export type Fields = Readonly<Record<string, string>>;
 
 interface FormProps {
+  /** The label of the submit button. */
   readonly button: string;
   /** A question that the user must confirm before submitting. It also makes the button small. */
   readonly question?: string;
@@ -95,17 +96,17 @@ export function Choice({ label, name, options, required }: ChoiceProps) {
 export function Copyable({ text }: { readonly text: string }) {
   const tAccess = useTexts("access");
   const code = useRef<HTMLElement>(null);
-  const [copied, setCopied] = useState("");
+  const [copiedText, setCopiedText] = useState("");
   const copy = () => {
     if (code.current !== null) getSelection()?.selectAllChildren(code.current);
-    if (document.execCommand("copy")) setCopied(text);
+    if (document.execCommand("copy")) setCopiedText(text);
   };
 
   return (
     <p class="copyable">
       <code ref={code}>{text}</code>
       <SmallButton onClick={copy}>
-        {copied === text ? tAccess("copied") : tAccess("copy")}
+        {copiedText === text ? tAccess("copied") : tAccess("copy")}
       </SmallButton>
     </p>
   );

@@ -22,6 +22,8 @@ export function SendTest({ name }: { readonly name: string }) {
     const reply = await send("POST", `/v1/notifications/${name}/test`);
     if (!reply.ok) return setResult(errorText(reply, locale.t));
 
+    // The destination's answer is in English. If `diagnosis` has codes for it, translate it into
+    // the user's language.
     const { delivered, answer: english, diagnosis } = reply.document as TestResultDocument;
     const answer = diagnosisIn(locale.settings.language, withCodes(english, diagnosis));
     setResult(delivered ? texts.t("test.sent", { answer }) : texts.t("test.failed", { answer }));

@@ -202,6 +202,7 @@ type AmountProps = Omit<FieldProps, "isRequired"> & Pick<InputProps, "common">;
 
 /** Edits a number with its unit. Temperatures are stored in °C, but typed in the user's unit. */
 export function Amount({ common, schema, name, path, around, value, change }: AmountProps) {
+  // In a rule, the neighbouring setting `kind` says what is measured. Otherwise, the key does.
   const { kind = kindOfSetting(path) } = around as { readonly kind?: ReadingKind };
   const { format } = useLocale();
   const [typed, setTyped] = useState("");
@@ -247,7 +248,8 @@ function rounded(value: number, decimals: number): number {
 function Secret({ common, title, value, change }: InputProps) {
   const { texts } = useForm();
   const [isOpen, setOpen] = useState(false);
-  // For a stored secret, the Pi only sends a placeholder, which may contain a hint.
+  // For a stored secret, the Pi only sends the placeholder "(set)" or "(set HOST)". The hint is
+  // then "" or the host. For any other value, it is undefined.
   const hint = secretHint(value);
 
   const button = (text: string, press: () => void) => (

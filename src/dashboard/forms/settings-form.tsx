@@ -1,6 +1,7 @@
-// Generates a settings form from a JSON Schema. `Fields` renders the settings of a mapping, and
-// `Field` renders one setting, which can itself be a mapping or a list. The inputs are in
-// `settings-controls.tsx`.
+// Generates a settings form from a JSON Schema. `Fields` renders the settings of a mapping (an
+// object), and `Field` renders one setting, which can itself be a mapping or a list. The inputs are
+// in `settings-controls.tsx`. A "mistake" is a validation error, which is stored under the path of
+// its setting.
 
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
@@ -38,7 +39,7 @@ export function Fields({ schema, path, values, isOptional, change }: FieldsProps
   const fields = Object.entries(schema.properties ?? {}).filter(
     ([, { const: constant }]) => constant === undefined,
   );
-  const isEmpty = isOptional && Object.keys(values).length === 0;
+  const isOptionalAndEmpty = isOptional && Object.keys(values).length === 0;
 
   const isFolded = (name: string) =>
     fields.length > SHORT_SECTION_MAX &&
@@ -46,7 +47,7 @@ export function Fields({ schema, path, values, isOptional, change }: FieldsProps
     values[name] === undefined &&
     !mistakes.has(`${path}.${name}`);
   // Decide this only once, so that a field doesn't move when the user fills it in.
-  const [rare] = useState(() => fields.map(([name]) => name).filter(isFolded));
+  const [foldedNames] = useState(() => fields.map(([name]) => name).filter(isFolded));
 
   const renderField = ([name, field]: (typeof fields)[number]) => (
     <Field
@@ -54,7 +55,7 @@ export function Fields({ schema, path, values, isOptional, change }: FieldsProps
       schema={field}
       name={name}
       path={`${path}.${name}`}
-      isRequired={!isEmpty && schema.required?.includes(name) === true}
+      isRequired={!isOptionalAndEmpty && schema.required?.includes(name) === true}
       value={values[name]}
       around={values}
       change={(value) => change(withValue(values, [name], value))}
@@ -62,11 +63,11 @@ export function Fields({ schema, path, values, isOptional, change }: FieldsProps
   );
   return (
     <>
-      {fields.filter(([name]) => !rare.includes(name)).map(renderField)}
-      {rare.length > 0 && (
+      {fields.filter(([name]) => !foldedNames.includes(name)).map(renderField)}
+      {foldedNames.length > 0 && (
         <details class="more">
           <summary class="small">{texts.t("more")}</summary>
-          {fields.filter(([name]) => rare.includes(name)).map(renderField)}
+          {fields.filter(([name]) => foldedNames.includes(name)).map(renderField)}
         </details>
       )}
     </>
@@ -77,7 +78,8 @@ export function Fields({ schema, path, values, isOptional, change }: FieldsProps
 export function Field(props: FieldProps) {
   const { schema, name, path, value, around, change } = props;
   const form = useForm();
-  // In a notification destination, the help depends on its type, which is stored in `to`.
+  // `around` holds all values of the enclosing mapping. In a notification destination, the help
+  // depends on the destination's type, such as `to: "slack"`.
   const { title, help } = form.texts.field(path, schema.description, around.to?.toString());
 
   const control = controlFor(schema, name, value);
@@ -95,9 +97,9 @@ export function Field(props: FieldProps) {
 
   const id = `setting-${path}`;
   const isDefault = value === undefined;
-  // An unset dropdown and a list of values already display their default.
-  const hasOwnDefault = control === "words" || (control === "choice" && isDefault);
-  const defaultText = hasOwnDefault ? "" : form.texts.value(schema, path, schema.default);
+  // A list of values ("words") and an unset dropdown ("choice") already display their default.
+  const controlShowsDefault = control === "words" || (control === "choice" && isDefault);
+  const defaultText = controlShowsDefault ? "" : form.texts.value(schema, path, schema.default);
 
   // An error in a list of values has the path of one item, such as `access.networks.0`.
   const mistakePath =
@@ -140,7 +142,10 @@ export function Mistake({ path }: { readonly path: string }) {
 
 export type ListProps = Pick<FieldProps, "schema" | "path" | "value" | "change">;
 
-/** Edits a list of objects, such as notification destinations. The items are stored by ID. */
+/**
+ * Edits a list of objects, such as notification destinations. The items are stored by ID. Each type
+ * of item has its own schema, and is recognised by its fixed values, such as `to: "slack"`.
+ */
 export function List({ schema, path, value, change }: ListProps) {
   const { texts } = useForm();
   const items = mappingOf(value);

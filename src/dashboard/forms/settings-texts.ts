@@ -17,7 +17,11 @@ import { controlFor, type FormSchema, isYes } from "./form-schema.ts";
 export interface SettingsTexts {
   readonly t: TFunction<"settings">;
   readonly names: SettingNames;
-  /** Returns a setting's label and help. Without a translation, they come from the schema. */
+  /**
+   * Returns the label and help of the setting at `path`, such as "week.holidays". If the help has
+   * no translation, the schema's `description` is used. `type` is a type of destination, such as
+   * "mqtt", which may have its own help.
+   */
   field(
     path: string,
     description: string | undefined,
@@ -27,7 +31,10 @@ export interface SettingsTexts {
   mistake(mistake: InputMistake): string;
   /** Translates a choice, such as a weekday or a measurement. Unknown values stay unchanged. */
   word(word: unknown): string;
-  /** Translates an example from the schema if it is a rule's message, and keeps any other. */
+  /**
+   * Translates a schema's example if it is the message of a ready-made alert rule. Other examples
+   * stay unchanged.
+   */
   example(text: string): string;
   /** Formats a setting's value for display. Returns "" if there is no value. */
   value(schema: FormSchema, path: string, value: unknown): string;
@@ -42,6 +49,8 @@ export function settingsTexts({ settings, format }: Locale): SettingsTexts {
     help: names.help(path, type) ?? description.replaceAll("`", ""),
   });
 
+  // `type` is the error's code, `figures` are the values in its message, and `detail` is its
+  // English text. Prefer the form's own wording, then the allowed values, then the API's message.
   const mistake = ({ type = "", figures = {}, detail }: InputMistake) => {
     const text = optionalText(t, "mistakeTexts", type, figures);
     if (text !== undefined) return text;

@@ -70,7 +70,8 @@ export function mergeEdits(all: Versions<Values>, rules: MergeRules = {}) {
 
     const fields = keys.map((key) => {
       const field = { base: base[key], mine: mine[key], theirs: theirs[key] };
-      // A secret must not be sent to a host that the user hasn't seen.
+      // If the user types a new password while someone else changes the URL, merging both would
+      // send the password to a host that the user hasn't seen. So that counts as a conflict.
       const isRedirected = hasNewSecret && HOST_FIELD.test(key) && hasRivalChange(field);
       const settle = isRedirected ? noteConflict : mergeValue;
       return [key, settle([...path, key], field)];
@@ -87,8 +88,8 @@ function hasRivalChange({ base, mine, theirs }: Versions): boolean {
 }
 
 /** Applies the user's additions and removals to the stored list. Undefined if that isn't safe. */
-function mergeLists(versions: Versions, unset: unknown): string[] | undefined {
-  const { base = unset, mine = unset, theirs = unset } = versions;
+function mergeLists(versions: Versions, defaultList: unknown): string[] | undefined {
+  const { base = defaultList, mine = defaultList, theirs = defaultList } = versions;
   if (!isStrings(base) || !isStrings(mine) || !isStrings(theirs)) return undefined;
 
   const kept = theirs.filter((item) => mine.includes(item) || !base.includes(item));

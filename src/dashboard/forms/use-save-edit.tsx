@@ -36,13 +36,15 @@ export function useSaveEdit() {
 
   function saveEdit<T>(path: string, edit: Edit<T>): Promise<WriteResult<T>> {
     let { base, edited: mine } = edit;
+    // `patchLatest` loads the resource, and sends the patch that this callback returns. If the
+    // resource has changed again by then, it runs the callback once more.
     return patchLatest<T>(path, async (latest) => {
       const theirs = edit.valuesOf(latest);
       const { values, conflicts } = mergeEdits({ base, mine, theirs }, edit);
       const conceded = conflicts.length > 0 ? await ask(conflicts, edit) : [];
       if (conceded === undefined) return undefined;
 
-      // If yet another change arrives before the patch, the user is only asked about that change.
+      // Make this version the new base, so that a further attempt only asks about newer changes.
       base = theirs;
       mine = conceded.reduce(
         (chosen, field) => withValue(chosen, field.path, field.theirs),

@@ -7,6 +7,7 @@ import type { FieldTexts } from "./conflict-dialog.tsx";
 import { settingsTexts } from "./settings-texts.ts";
 
 interface Props {
+  /** The hours of each weekday, such as "08:00-18:00" or "closed". */
   readonly days: WrittenHours;
   change(days: WrittenHours): void;
 }
@@ -59,7 +60,10 @@ export function WeekHours({ days, change }: Props) {
   return <div>{rows}</div>;
 }
 
-/** Returns the conflict dialog's texts for working hours, whose paths end with a weekday. */
+/**
+ * Returns the labels for the dialog that appears if someone else has edited the same day's hours.
+ * The path of each such field ends with its weekday.
+ */
 export function dayTexts(locale: Locale): Required<FieldTexts> {
   const { format } = locale;
   return {

@@ -1,5 +1,6 @@
 // Draws the history of a measurement with the uPlot library, which is loaded on demand. The data
-// comes from `history-view.tsx`, and `backdrop.ts` adds the comfort range and the target.
+// comes from `history-view.tsx`. The "backdrop" is the comfort range and the targets, which
+// `backdrop.ts` draws behind the lines. Names that end in `S`, such as `atS`, are in seconds.
 
 import { useEffect, useMemo, useRef } from "preact/hooks";
 import type uPlot from "uplot";
@@ -94,6 +95,7 @@ export function Chart({ kind, lines, span, activity, zoom }: Props) {
       const Plot = library.default;
       const style = getComputedStyle(element);
       const colour = (name: string) => style.getPropertyValue(name).trim() || name;
+      // `canvas` isn't an element. It bundles everything that the drawing functions need to know.
       const canvas = { backdrop, kind, span, format, t, colour, font: style.fontFamily };
       const bars = isBooleanKind(kind) ? Plot.paths.bars?.({ size: [1], align: 1 }) : undefined;
       const { data, ...drawn } = buildSeries(lines, canvas, locale, bars);
@@ -182,7 +184,8 @@ function buildSeries(
 
     const stepS = lines[0]?.series.stepS ?? 0;
     const lastS = backdrop.targets.at(-1)?.toS ?? 0;
-    // Use the target at the end of each step, so that the last step shows the current target.
+    // Each point covers `stepS` seconds. Look up the target at the end of that step, so that the
+    // last point shows the current target. The last step isn't over yet, so stop at `lastS`.
     const endOf = (atS: number) => Math.max(atS, Math.min(atS + stepS - 1, lastS));
     data.push(times.map((atS) => targetAt(endOf(atS ?? 0))));
     series.push({ ...look, ...noPoints, label: canvas.t("target"), value });
@@ -194,7 +197,7 @@ function buildSeries(
 function buildFrameOptions(canvas: Canvas, Plot: typeof uPlot, zoom: Props["zoom"]) {
   const { kind, span, format, backdrop, colour } = canvas;
   const { formats } = format;
-  const isShare = isBooleanKind(kind);
+  const isFractionOfTime = isBooleanKind(kind);
   const axis = { stroke: colour("--muted"), font: `12px ${canvas.font}`, ticks: { show: false } };
 
   const labelPx = LABEL_PX[formats.has12Hours || span[1] - span[0] > DAY_S ? "long" : "short"];
@@ -214,7 +217,9 @@ function buildFrameOptions(canvas: Canvas, Plot: typeof uPlot, zoom: Props["zoom
     space: 36,
     grid: { stroke: colour("--border"), width: 1 },
     values: (_, ticks) =>
-      ticks.map((tick) => (isShare ? format.mean(kind, tick) : formats.number(tick, 3) + sign)),
+      ticks.map((tick) =>
+        isFractionOfTime ? format.mean(kind, tick) : formats.number(tick, 3) + sign,
+      ),
   };
 
   // The value axis must also cover the comfort range and the targets.
@@ -226,7 +231,7 @@ function buildFrameOptions(canvas: Canvas, Plot: typeof uPlot, zoom: Props["zoom
     const extremes = [...marks, min ?? [], max ?? []].flat();
     const low = Math.min(...extremes);
     const high = Math.max(...extremes);
-    if (isShare || extremes.length === 0) return [0, 1];
+    if (isFractionOfTime || extremes.length === 0) return [0, 1];
     if (marks.length === 0 || low === high) return Plot.rangeNum(low, high, MARGIN, true);
     return [low - MARGIN * (high - low), high + (MARGIN / 2) * (high - low)];
   };

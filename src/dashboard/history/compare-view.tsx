@@ -29,7 +29,7 @@ const ImportDialog = lazy(async () => (await import("./import/import-dialog.tsx"
 const SETTLE_MS = 200;
 /** How long to wait before reloading a complete history. */
 const REFRESH_MS = 300_000;
-/** How long to wait before reloading an incomplete history. */
+/** How long to wait before reloading while the Pi is still fetching history from other Pis. */
 const INCOMPLETE_MS = 5_000;
 
 export function CompareView({ office }: { readonly office: LiveOffice }) {
@@ -106,7 +106,8 @@ function Rooms({ office, history, floor }: RoomsProps) {
   const rooms = history.rooms.filter(
     ({ room }) => floor === "" || office.rooms.get(room)?.floor === floor,
   );
-  // Don't redraw the strips on every live update, which arrives each second but can't affect them.
+  // Each room is drawn as a strip. `rooms` is deliberately not a dependency, because it is rebuilt
+  // on every live update, and the strips would be redrawn each second.
   const strips = useMemo(() => <RoomStrips history={{ ...history, rooms }} />, [history, floor]);
 
   if (rooms.length === 0) {

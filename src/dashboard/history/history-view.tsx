@@ -28,6 +28,9 @@ import { PeriodChoice, useChartPeriod } from "./period.tsx";
 import { SpaceNote } from "./space-note.tsx";
 import { WrongReadings } from "./wrong-readings.tsx";
 
+/**
+ * The intervals between two points that the user can choose. Queries call the interval a "step".
+ */
 const INTERVALS_S = [60, 300, 600, 3_600, 14_400, 86_400] as const;
 /** Intervals that would give more points than this aren't offered, as a screen can't show them. */
 const POINTS_MAX = 800;
@@ -119,6 +122,8 @@ export function History({ measurements, others }: Props) {
   const sources = [source, ...compared.map(roomSource)];
   const read = useLines(sources, query);
   const { lines = [], span: fullSpan } = read.data ?? {};
+  // A room's "activity" is its past targets, heating, cooling and use. `Bands` draws the last three
+  // as bars.
   const activityRead = useActivity(room, period, REFRESH_MS);
   const activity = activityRead.data;
 
@@ -238,6 +243,7 @@ function ChartOptions({ choices, others }: OptionsProps) {
 
 /** Loads the lines and the time span to draw, and keeps them up to date. */
 function useLines(sources: readonly Source[], query: CommonQuery): Read<LoadedLines> {
+  // `useRead` loads again when this key changes. It isn't fetched as a URL, because we pass `load`.
   const key = sources.map((source) => `${historyHref({ ...query, ...source })} ${source.name}`);
   const read = useRead<LoadedLines>(key.join(), {
     everyMs: REFRESH_MS,
@@ -263,6 +269,7 @@ function findSpan(lines: readonly ChartLine[], { spanS, endS }: CommonQuery): Ch
   if (endS !== undefined) return [endS - spanS, endS];
 
   const nowS = Math.ceil(nodeNowMs() / 1_000);
+  // Each point begins with its time. Without any points, the span isn't shortened.
   const starts = lines.flatMap(({ series: { points } }) => points[0]?.[0] ?? []);
   const firstS = starts.length === 0 ? -Infinity : Math.min(...starts, nowS - 60);
   return [Math.max(nowS - spanS, firstS), nowS];
@@ -282,10 +289,12 @@ async function loadLines(
   }
 
   const allSeries = lines.map(({ series }) => series);
+  // Only a past period has an `endS`. If it has no readings, return no lines at all.
   if (query.endS !== undefined) {
     return { ok: true, document: allSeries.some(({ points }) => points.length > 0) ? lines : [] };
   }
 
+  // In a new office, the data may cover only a few steps. If so, load it again with finer steps.
   const finer = refineSparseQuery(query, allSeries);
   return finer === undefined ? { ok: true, document: lines } : loadLines(sources, finer, signal);
 }

@@ -86,6 +86,7 @@ export async function loadSeries(
   else await new Promise<void>((begin) => queue.push(begin));
 
   const request = apiFetch(historyHref(query), { signal });
+  // The response's `Date` header updates our estimate of the Pi's clock, which `nodeNowMs` reads.
   request.then(syncNodeClock, () => {});
   const answer = await resultOf<HistoryDocument>(request);
 

@@ -17,8 +17,9 @@ const FIGURES: Partial<Record<Kind, readonly (keyof OutOfRangeDocument & `${stri
 };
 
 /**
- * Loads the figures for a history's period. `hoursIn` gives a room's hours out of range, if they
- * are known. It is undefined if there are no figures for this measurement or period.
+ * Loads the figures for a history's period. Returns the state of the request, and the function
+ * `hoursIn`, which gives a room's hours out of range if they are known. The function itself is
+ * undefined if there are no figures for this measurement or period.
  */
 export function useHoursOutOfRange({ kind, from, to }: OfficeHistoryDocument) {
   const isTooLong = Date.parse(to) - Date.parse(from) > ACTIVITY_DAYS_MAX * DAY_MS;

@@ -28,6 +28,7 @@ export function useChartPeriod(defaultLength: ChartPeriod["length"] = "day") {
   const endS = endMs >= Date.parse(FIRST_DAY) && endMs < nodeNowMs() ? endMs / 1_000 : undefined;
   const period = useMemo((): ChartPeriod => ({ length, endS }), [length, endS]);
 
+  // An empty value removes the parameter from the URL.
   const choose = (next: ChartPeriod) =>
     setQuery({
       period: next.length === defaultLength ? "" : next.length,
@@ -46,6 +47,8 @@ export function PeriodChoice({ period, onChange }: Props) {
   const t = useTexts("common");
   const { format } = useLocale();
 
+  // `spanS` is the period's length, and `stepS` is the time between two points. `nodeNowMs` uses
+  // the Pi's clock instead of the browser's.
   const { spanS, stepS } = PERIODS[period.length];
   const nowS = nodeNowMs() / 1_000;
   const endS = period.endS ?? Math.ceil(nowS / stepS) * stepS;

@@ -20,9 +20,9 @@ import {
 } from "./strip-pictures.tsx";
 import { type TimeMark, timeMarks } from "./time-marks.ts";
 
-const FIGURES = ["lowest", "average", "highest"] as const;
+const STATISTICS = ["lowest", "average", "highest"] as const;
 /** "outside" sorts by the time that a room has spent outside its comfort range. */
-const ORDERS = ["name", ...FIGURES, "outside"] as const;
+const ORDERS = ["name", ...STATISTICS, "outside"] as const;
 type Order = (typeof ORDERS)[number];
 
 interface HoursOutside {
@@ -57,6 +57,8 @@ export function RoomStrips({ history }: Props) {
   const tCommon = useTexts("common");
   const t = useTexts("compare");
   const [pointedStep, setPointedStep] = useState<number>();
+  // The time axis consists of `steps` equal intervals, and `timeOf` returns the start of one.
+  // `ranges` are the rooms' comfort ranges.
   const { strips, ranges, steps, timeOf } = useMemo(() => drawStrips(history), [history, t]);
   const marks = useMemo(
     () => timeMarks(Date.parse(history.from), Date.parse(history.to), format),
@@ -122,7 +124,7 @@ export function RoomStrips({ history }: Props) {
                 <b>{format.dateTime(timeOf(pointedStep))}</b>
               )}
             </th>
-            {FIGURES.map(heading)}
+            {STATISTICS.map(heading)}
             {hasHoursOutside && heading("outside")}
           </tr>
         </thead>
@@ -141,7 +143,7 @@ export function RoomStrips({ history }: Props) {
                     <i class="pointed" style={{ left: percent((pointedStep + 0.5) / steps) }} />
                   )}
                 </td>
-                {FIGURES.map((figure) => (
+                {STATISTICS.map((figure) => (
                   <td key={figure} data-label={tCommon(figure)}>
                     {shown ? (
                       <ComfortValue

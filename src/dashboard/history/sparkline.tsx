@@ -1,5 +1,7 @@
 // A tiny chart of a room's last 24 hours, as shown on its card. To limit the load on the Pi, a
 // series is cached, and only fetched while its sparkline is visible.
+//
+// Each point is `[Unix seconds, mean, lowest, highest]`. A point whose mean is null marks a gap.
 
 import { useEffect, useRef, useState } from "preact/hooks";
 import { nodeNowMs } from "../browser/node-clock.ts";
@@ -97,6 +99,7 @@ function useRecentSeries(
     keptMs: KEPT_MS,
     load: async (signal) => {
       const result = await loadSeries(query, signal);
+      // A short history gives only a few points, so it is loaded again with finer steps.
       const finer = result.ok && refineSparseQuery(query, [result.document]);
       return finer ? loadSeries(finer, signal) : result;
     },

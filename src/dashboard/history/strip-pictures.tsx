@@ -34,8 +34,9 @@ function rangeOf({ comfort }: OfficeHistoryDocument["rooms"][number]): ComfortRa
 }
 
 /**
- * Returns each room's picture and figures, along with the time axis that they share. `steps` is the
- * number of steps on that axis, and `timeOf` converts a step to an ISO time.
+ * Returns each room's picture and figures, along with the time axis that they share. `figures`
+ * summarises the whole period, and `figuresAt` one step. `steps` is the number of steps on the
+ * axis, and `timeOf` converts a step to an ISO time.
  */
 export function drawStrips(history: OfficeHistoryDocument) {
   const fromMs = Date.parse(history.from);
@@ -94,6 +95,7 @@ export function drawStrips(history: OfficeHistoryDocument) {
  * comfort range, so that small variations don't look dramatic.
  */
 function createScale({ kind, rooms }: OfficeHistoryDocument, ranges: readonly ComfortRange[]) {
+  // For a yes-or-no kind such as motion, the mean is already a share from 0 to 1.
   if (isBooleanKind(kind)) return (share: number) => Math.round(share * HEIGHT);
 
   const means = Float64Array.from(

@@ -1,4 +1,7 @@
-// Divides the time axis of the rooms' strips into hours, days, weeks or months.
+// Places the marks on the time axis that the rooms' history charts share.
+//
+// `atMs` is always a real Unix time. `localMs` comes from `format.inOffice`, which shifts a time so
+// that its UTC fields show the office's clock. Local midnight is then a multiple of `DAY_MS`.
 
 import { DAY_MS, HOUR_MS, MINUTE_MS } from "#base/time/time";
 import type { LocaleFormat } from "../texts/format.ts";
@@ -25,6 +28,7 @@ export function timeMarks(fromMs: number, toMs: number, format: LocaleFormat): T
   // Mark every quarter of an hour for up to two hours, and every six hours for up to two days.
   if (spanMs <= 2 * DAY_MS) {
     const everyMs = spanMs <= 2 * HOUR_MS ? QUARTER_HOUR_MS : 6 * HOUR_MS;
+    // A time zone can be offset by 30 or 45 minutes, so test every quarter of an hour.
     return multiples(QUARTER_HOUR_MS, fromMs, toMs).flatMap((atMs) => {
       const localMs = format.inOffice(atMs).getTime();
       if (localMs % everyMs !== 0) return [];
@@ -34,7 +38,8 @@ export function timeMarks(fromMs: number, toMs: number, format: LocaleFormat): T
 
   const isWeek = spanMs <= 10 * DAY_MS;
 
-  // Mark every day of a week, every Monday of up to 60 days, and otherwise every other month.
+  // Mark every day for up to 10 days, and every Monday for up to 60 days. Beyond that, mark the
+  // first day of every other month.
   const isMarked = (day: Date) => {
     if (isWeek) return true;
     if (spanMs <= 60 * DAY_MS) return day.getUTCDay() === 1;

@@ -16,6 +16,7 @@ interface Props {
   readonly pis: readonly PicturedPi[];
   readonly connections: readonly PiConnection[];
   readonly rooms: LiveOffice["rooms"];
+  /** Renders an action for the selected Pi. The demo uses it for the button that unplugs the Pi. */
   readonly actionOf: ((pi: NodeDocument) => ComponentChildren) | undefined;
 }
 
@@ -28,6 +29,7 @@ export function MeshFloors({ pis, connections, rooms, actionOf }: Props) {
   const t = useTexts("common");
   const tMesh = useTexts("mesh");
   const [chosenId, choose] = useState("");
+  // Until the user chooses a Pi, select the one that the dashboard gets its data from.
   const chosen = pis.find(({ pi }) => pi.id === chosenId) ?? pis.find(({ isServing }) => isServing);
   const selectedId = chosen?.pi.id ?? "";
   const neighbours = connections
@@ -36,6 +38,7 @@ export function MeshFloors({ pis, connections, rooms, actionOf }: Props) {
   const container = useRef<HTMLDivElement>(null);
   const paths = useConnectionPaths(container, selectedId, neighbours);
 
+  // Pis without a floor or a building have the title "", and come last.
   const floors = [...groupBy(pis, ({ pi }) => floorTitle(rooms.get(pi.room), t))].sort(
     ([left], [right]) => trueLast(left === "", right === "") || compareNames(left, right),
   );

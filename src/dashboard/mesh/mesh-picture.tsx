@@ -45,7 +45,8 @@ export function MeshPicture({ office, actionOf, partitioned, newConnections }: P
   const { nodes, mesh } = office;
   const t = useTexts("mesh");
   const problems = useProblems();
-  const isLost = useShared(isOfficeLost);
+  // This is true while the browser can't reach any Pi, and only has the last known data.
+  const isDisconnected = useShared(isOfficeLost);
 
   const sorted = [...nodes.values()].sort(
     (left, right) => compareNames(left.name, right.name) || compareNames(left.id, right.id),
@@ -73,7 +74,7 @@ export function MeshPicture({ office, actionOf, partitioned, newConnections }: P
       pi,
       look: lookOf(pi),
       half: inPartition.get(pi.id)?.half,
-      isServing: !isLost && pi.id === mesh.self,
+      isServing: !isDisconnected && pi.id === mesh.self,
       neighbours: (connectionsByPi.get(pi.id) ?? [])
         .flatMap(({ to }) => nodes.get(to)?.name ?? [])
         .sort(),
@@ -81,7 +82,7 @@ export function MeshPicture({ office, actionOf, partitioned, newConnections }: P
   );
 
   const offline = pis.filter(({ look }) => look === "offline" || look === "stopped").length;
-  const agreement = isLost ? "no-answer" : mesh.agreement.state;
+  const agreement = isDisconnected ? "no-answer" : mesh.agreement.state;
   const agreementTitle =
     agreement === "all-agree" && mesh.agreement.agreeing === 2
       ? t("agreement.both-agree")
@@ -90,7 +91,7 @@ export function MeshPicture({ office, actionOf, partitioned, newConnections }: P
   return (
     <section class="panel mesh-picture" aria-label={t("picture")}>
       <div class="mesh-summary">
-        {partitioned && !isLost ? (
+        {partitioned && !isDisconnected ? (
           <Agreement state="differing" title={partitioned.title} help={partitioned.help} />
         ) : (
           <Agreement
@@ -130,7 +131,7 @@ type ShownAgreement = MeshDocument["agreement"]["state"] | "no-answer";
 
 const QUESTION_MARK = "M9 9.2a3 3 0 1 1 4.6 2.6c-1 .7-1.6 1.2-1.6 2.4M12 17.6v.1";
 const TICK = "M6.5 12.5l3.7 3.7 7.3-8";
-const AGREEMENT_SIGNS: Readonly<Record<ShownAgreement, string>> = {
+const AGREEMENT_ICON_PATHS: Readonly<Record<ShownAgreement, string>> = {
   "all-agree": TICK,
   "online-agree": TICK,
   differing: "M6 9h12l-3-3M18 15H6l3 3",
@@ -151,7 +152,7 @@ function Agreement({
   return (
     <div class="mesh-agreement" data-state={state}>
       <svg class="icon" viewBox="0 0 24 24" aria-hidden="true">
-        <path d={AGREEMENT_SIGNS[state]} />
+        <path d={AGREEMENT_ICON_PATHS[state]} />
       </svg>
       <div>
         <h3>{title}</h3>

@@ -1,5 +1,8 @@
 // Draws the mesh of a small office as a ring of Pis. The labels are cells of a CSS grid around the
 // ring, so that long names can't overlap.
+//
+// A "seat" is a Pi's position on the ring, in percent of the picture's size. During a network
+// partition, `half` says which side a Pi is on, and a line is drawn between the two sides.
 
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
@@ -17,6 +20,7 @@ interface Props {
 }
 
 export function MeshRing({ pis, connections, newConnections, actionOf }: Props) {
+  // This is the ID of the hovered or focused Pi, whose connections are highlighted, or "" for none.
   const [pointedAt, setPointedAt] = useState("");
   const layout = ringLayout(pis.length);
   const partition = partitionLine(

@@ -5,6 +5,10 @@ import { piHref } from "../browser/route.ts";
 import { roomName } from "../texts/format.ts";
 import { useTexts } from "../texts/locale.ts";
 
+/**
+ * The state in which a Pi is drawn. "attention" means that it is online but has a problem. An
+ * "offline" Pi can't be reached, whereas a "stopped" one was shut down cleanly.
+ */
 export type PiLook = "working" | "attention" | "offline" | "stopped";
 
 /** A Pi, with everything that the picture shows about it. */

@@ -113,6 +113,7 @@ export function HostStatus({ host }: { host: HostDocument }) {
   const tPeople = useTexts("people");
   const { state, reason, last_seen: seen, shared, router, watched } = host;
   // A router is only marked as shared to stop people from registering it, so don't mention that.
+  // Nor is the note repeated if the status already gives it as its reason.
   const showsShared = shared && !router && reason !== "shared-address";
   return (
     <>

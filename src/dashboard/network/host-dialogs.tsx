@@ -1,4 +1,5 @@
-// The menu of a host's row, and the dialogs that it opens.
+// The menu of a host's row on the Network page, and the dialogs that it opens. If a host is
+// "watched", an alert is raised when it leaves the network.
 
 import type { ComponentChildren } from "preact";
 import { useId, useState } from "preact/hooks";
@@ -135,11 +136,14 @@ function LabelForm({ host, close, closeOnSuccess }: FormProps) {
   const [name, setName] = useState(host.name ?? "");
   const [isWatched, setWatched] = useState(host.watched === true);
   const { saveEdit, conflictDialog } = useSaveEdit();
+  // Remember the values that the user started from. `saveEdit` needs them to detect that someone
+  // else has changed the host meanwhile, and then shows `conflictDialog`.
   const [base] = useState(hostLabel(host));
 
   const save = () => {
     const edited = { name: name.trim() || undefined, watched: isWatched && person === undefined };
-    // Two people can't change a checkbox in different ways, so only the name can conflict.
+    // This labels a field in the conflict dialog. Only the name can appear there, because two
+    // people who both change a checkbox give it the same value.
     const labelOf = () => t("hostName");
     return closeOnSuccess(
       saveEdit(`/v1/network/${mac}`, { base, edited, valuesOf: hostLabel, labelOf }),

@@ -14,6 +14,8 @@ export function Subnets({ subnets }: { subnets: readonly SubnetDocument[] }) {
   // A "listed" subnet is named in the settings, but contains no Pi.
   const withPi = sorted.filter(({ state }) => state !== "listed");
   const covered = withPi.filter(isCovered).length;
+  // `partly` means that only some of a subnet's addresses are scanned, for example because it is
+  // too large.
   const isComplete = withPi.every(({ state, partly }) => state === "scanned" && !partly);
   return (
     <details class="subnets" open={!isComplete}>
@@ -47,6 +49,7 @@ function needsAttention(subnet: SubnetDocument): boolean {
   return !isCovered(subnet) && subnet.state !== "starting" && subnet.state !== "listed";
 }
 
+/** Whether a Pi is scanning the subnet, even if it hasn't finished its first scan. */
 function isCovered({ state }: SubnetDocument): boolean {
   return state === "scanned" || state === "first-scan";
 }

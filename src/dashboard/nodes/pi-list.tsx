@@ -25,7 +25,10 @@ import { UpdateNews } from "../updates/update-news.tsx";
 import { UpdateSettings } from "../updates/update-settings.tsx";
 import { useUpdates } from "../updates/use-updates.ts";
 
-/** How many characters of the replica's digest to show. */
+/**
+ * How many characters of the digest to show. The digest is a hash of a Pi's copy of the office's
+ * data, so Pis that are in sync have the same one.
+ */
 const DIGEST_SHOWN = 8;
 
 type Pi = Received<NodeDocument>;
@@ -35,8 +38,8 @@ export function PiList({ office }: { office: LiveOffice }) {
   const tCommon = useTexts("common");
   const t = useTexts("mesh");
   const problems = useProblems();
-  const isLost = useShared(isOfficeLost);
-  const show = useQuery().get("show");
+  const isDisconnected = useShared(isOfficeLost);
+  const chosenFilter = useQuery().get("show");
   const updates = useUpdates();
 
   const isOffline = ({ state }: Pi) => state !== "online";
@@ -67,7 +70,8 @@ export function PiList({ office }: { office: LiveOffice }) {
     },
   ];
 
-  const isFiltered = show === "offline" || show === "problems";
+  const isFiltered = chosenFilter === "offline" || chosenFilter === "problems";
+  // In the demo, the picture has buttons that "break" the mesh, for example by unplugging a Pi.
   const picture = !isFiltered && <BreakableMesh office={office} />;
   // The picture normally comes last, because it would push the table off the screen. In the demo it
   // comes first, because it contains the demo's controls.
@@ -102,7 +106,7 @@ export function PiList({ office }: { office: LiveOffice }) {
     <div class="pi-list">
       <PageTitle
         title={tCommon("tabs.pis")}
-        summary={isLost ? tCommon("connectionStates.lost") : summary}
+        summary={isDisconnected ? tCommon("connectionStates.lost") : summary}
       >
         <a class="button" href={ADD_PI_HREF}>
           <Icon name="add" /> {tCommon("addPi")}

@@ -129,6 +129,8 @@ function RenamePi({ office, pi, close }: Props & { close(): void }) {
   const { saveEdit, conflictDialog } = useSaveEdit();
   // `pending` holds a new name or room that the Pi hasn't applied yet.
   const valuesOf = ({ name, room, pending }: NodeDocument) => ({ name, room, ...pending });
+  // Keep the values from when the dialog opened. `saveEdit` uses them to tell the user's changes
+  // from those that someone else has made since.
   const [base] = useState(valuesOf(pi));
   const [shownRoom] = useState(roomName(base.room));
 
@@ -136,6 +138,7 @@ function RenamePi({ office, pi, close }: Props & { close(): void }) {
     const name = fields.name?.trim();
     const room = fields.room?.trim();
     const edited = {
+      // A Pi's name has the same form as a room's key, so "Lab Pi" becomes `lab-pi`.
       name: name ? roomKey(name) : base.name,
       room: room && room !== shownRoom ? roomOfName(room, office) : base.room,
     };
@@ -167,7 +170,7 @@ function SystemCheck({ pi }: Pick<Props, "pi">) {
   return may(useUser(), "administer") ? <Findings pi={pi} /> : null;
 }
 
-/** The results of `doctor`, as the Pi last published them. */
+/** The results of the checks of `watercooler doctor`, as the Pi last published them. */
 function Findings({ pi }: Pick<Props, "pi">) {
   const t = useTexts("common");
   const read = useRead<readonly FindingDocument[]>(`/v1/nodes/${pi.id}/doctor`, {

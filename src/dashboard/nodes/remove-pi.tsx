@@ -77,15 +77,17 @@ function RemovalForm({ pi, successor, button, removed, close }: FormProps) {
   const t = useTexts("access");
   const [isStolen, setStolen] = useState(false);
   const lost = isStolen ? "yes" : "no";
-  const list = useFullAccess(`?node=${pi.id}&lost=${lost}`);
+  // Load everything that has full access to the office, so that the user can tick what to revoke.
+  const accessList = useFullAccess(`?node=${pi.id}&lost=${lost}`);
   const names = { name: pi.name, next: successor?.name ?? "" };
 
   const submit = async (ticked: Fields) => {
     // Revoke the selected access before removing the Pi. This form disappears along with the Pi, so
     // it couldn't show an error afterwards.
-    const ended = await endTicked(list, ticked);
-    if (!ended.ok) return ended;
+    const revocation = await endTicked(accessList, ticked);
+    if (!revocation.ok) return revocation;
 
+    // Fetch the devices now, while they still belong to this Pi, to name them in the summary.
     const devices = (await fetchDocument<DeviceDocument[]>("/v1/devices")) ?? [];
     const query = successor ? `&successor=${successor.id}` : "";
     const result = await send("DELETE", `/v1/nodes/${pi.id}?lost=${lost}${query}`);
@@ -119,7 +121,7 @@ function RemovalForm({ pi, successor, button, removed, close }: FormProps) {
           {t("revokesCodes")} {t("changeSecrets")}
         </p>
       )}
-      <FullAccessList list={list} removing={pi.name} successor={successor?.id} />
+      <FullAccessList list={accessList} removing={pi.name} successor={successor?.id} />
     </Form>
   );
 }

@@ -17,7 +17,8 @@ export function Dialog({ title, close, children }: RenderableProps<Props>) {
     const element = dialog.current;
     // Old browsers don't support <dialog>, and show it like any other element.
     element?.showModal?.();
-    // Closing gives the focus back to the button that opened the dialog.
+    // Closing gives the focus back to the button that opened the dialog. It also fires `onClose`,
+    // which doesn't call `close` in this case, because the ref has been cleared by then.
     return () => element?.close?.();
   }, []);
 

@@ -1,6 +1,9 @@
 // The periods that a chart can show.
 
-/** The length and the usual step of each period, in seconds. The shortest period comes first. */
+/**
+ * Each period's length (`spanS`) and the usual time between two of its points (`stepS`), in
+ * seconds. The shortest period comes first.
+ */
 export const PERIODS = {
   hour: { spanS: 3_600, stepS: 60 },
   day: { spanS: 86_400, stepS: 600 },

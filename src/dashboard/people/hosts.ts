@@ -13,7 +13,10 @@ const MAC_DIGITS_MIN = 6;
 
 const compareAddresses = new Intl.Collator(undefined, { numeric: true }).compare;
 
-/** Returns a host's names, the most informative first. An unknown host has none. */
+/**
+ * Returns a host's names, the most informative first. An unknown host has none. `found` is the
+ * unverified name that the host itself uses on the network.
+ */
 export function namesOf(host: HostDocument, t: TFunction<"common">): string[] {
   const { name, person, node_name: pi, device, found, router } = host;
   return [name, person, pi, device, router && t("router"), found?.name].flatMap(
@@ -49,15 +52,18 @@ export function findHosts<T extends HostDocument>(
   if (wanted === "") return hosts;
 
   const words = wanted.split(/\s+/);
-  const found = hosts.filter((host) => {
+  const matches = hosts.filter((host) => {
     const facts = [host.mac, ...host.ips, ...namesOf(host, t), makerOf(host, t)];
     const searchable = plainText(facts.join(" "));
     return words.every((word) => searchable.includes(word) || isPartOfMac(word, host.mac));
   });
 
   const isExact = (host: T) => host.ips.includes(wanted);
+
+  // The API only includes `found` if the host has no given name, and is neither a Pi nor an added
+  // device. That leaves owners and routers to check.
   const hasOnlyDetectedName = (host: T) => host.found !== undefined && !host.person && !host.router;
-  return found.sort(
+  return matches.sort(
     (left, right) =>
       trueFirst(isExact(left), isExact(right)) ||
       trueLast(hasOnlyDetectedName(left), hasOnlyDetectedName(right)),

@@ -125,7 +125,8 @@ function NewDevice({ device, office, isWanted, report }: Props & DeviceProps) {
   const [typedCode, setCode] = useState("");
   // `former` is an earlier registration that this browser's cookie remembers.
   const { mac, former } = device;
-  // While people are hidden, we only learn about names and requests from the Pi's responses.
+  // An office can hide its people from users without an account. The page then has no list of
+  // names, so it remembers which ones the Pi rejected as taken, and which one the user asked for.
   const isHidden = useHidesPeople();
   const [takenNames, setTakenNames] = useState<readonly string[]>([]);
   const [askedFor, setAskedFor] = useState<string>();
@@ -143,7 +144,7 @@ function NewDevice({ device, office, isWanted, report }: Props & DeviceProps) {
     if (!result.ok && result.status === CONFLICT) setTakenNames([...takenNames, name]);
   };
 
-  const request = async () => {
+  const askAdministrator = async () => {
     const sent = send("POST", "/v1/me/request", { person: name });
     await report(sent, "");
     if ((await sent).ok) setAskedFor(name);
@@ -198,7 +199,9 @@ function NewDevice({ device, office, isWanted, report }: Props & DeviceProps) {
         )}
         <button type="submit">{t("register")}</button>
         {existingName !== undefined && existingName !== requestedName && (
-          <SecondaryButton onClick={() => void request()}>{t("askAdministrator")}</SecondaryButton>
+          <SecondaryButton onClick={() => void askAdministrator()}>
+            {t("askAdministrator")}
+          </SecondaryButton>
         )}
       </form>
       <p class="message state" role="status">

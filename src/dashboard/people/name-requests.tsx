@@ -1,5 +1,6 @@
-// Lets administrators approve requests to register a device under an existing person's name. People
-// make such a request when they don't have the code from their other device.
+// Lets administrators approve requests to register a phone or laptop (a "host") under an existing
+// person's name. People normally prove that the name is theirs with a secret code from a device
+// that is already registered. They make a request if they don't have that code.
 
 import "./name-requests.css";
 import type { HostDocument } from "#office/network/schemas";
@@ -11,15 +12,17 @@ import { makerOf } from "./hosts.ts";
 import { newCode, phonePath } from "./registration.ts";
 
 /**
- * Assigns a host to a person. It gets a new code, so that it receives a cookie on its next visit.
+ * Assigns a host to a person, with a new random code. Because it has a code, the host receives a
+ * cookie for its registration when it next opens the dashboard.
  */
 export function assignHost(mac: string, person: string): Promise<WriteResult> {
   return send("PUT", phonePath(person, mac, newCode()));
 }
 
 /**
- * Whether a host can be assigned to a person. The API refuses watched and shared hosts. Pis and
- * routers never leave the network, so their owner would always be in.
+ * Whether a host can be assigned to a person. The API refuses a host whose absence raises an alert
+ * (`watched`), and a MAC address that several devices use (`shared`). Pis and routers never leave
+ * the network, so their owner would always be in.
  */
 export function canHaveOwner({ watched, shared, node_name: pi, router }: HostDocument): boolean {
   return !watched && !shared && !router && pi === undefined;

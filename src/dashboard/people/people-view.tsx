@@ -26,8 +26,10 @@ export function PeopleView({ office, part }: { office: LiveOffice; part: string 
   const t = useTexts("people");
   const isAdministrator = may(useUser(), "administer");
   const isHidden = useHidesPeople();
-  const found = useShared(ownDevice);
-  const device = found?.ok ? found.document : undefined;
+  // `ownDevice` is the phone or laptop on which the dashboard is open, as identified by the Pi.
+  // `findOwnDevice` refreshes it.
+  const lookup = useShared(ownDevice);
+  const device = lookup?.ok ? lookup.document : undefined;
   const owner = [...office.people.values()].find(({ hosts }) =>
     hosts.some(({ mac }) => mac === device?.mac),
   );
@@ -37,17 +39,17 @@ export function PeopleView({ office, part }: { office: LiveOffice; part: string 
 
   // Open the registration panel automatically for a device that used to be registered. The panel
   // stays open afterwards, so that the user can read the result.
-  const hadName = device?.former !== undefined && device.person === undefined;
-  const [isOffered, setOffered] = useState(false);
-  useEffect(() => setOffered((before) => before || hadName), [hadName]);
+  const wasRegistered = device?.former !== undefined && device.person === undefined;
+  const [isAutoOpened, setAutoOpened] = useState(false);
+  useEffect(() => setAutoOpened((before) => before || wasRegistered), [wasRegistered]);
 
-  const closePhone = () => {
-    setOffered(false);
+  const closeRegistration = () => {
+    setAutoOpened(false);
     location.hash = "#/people";
   };
 
-  const isWanted = part === "register";
-  const showsPhone = isWanted || isOffered;
+  const isOpenedByLink = part === "register";
+  const showsRegistration = isOpenedByLink || isAutoOpened;
   const isRegistered = device?.person !== undefined;
   return (
     <section class="people" aria-labelledby="people-title">
@@ -56,13 +58,15 @@ export function PeopleView({ office, part }: { office: LiveOffice; part: string 
         title={tCommon("tabs.people")}
         summary={<UnknownDevices office={office} />}
       >
-        {!showsPhone && (
+        {!showsRegistration && (
           <a class={isRegistered ? "button secondary" : "button"} href="#/people/register">
             {isRegistered ? t("myPhone") : tCommon("registerPhone")}
           </a>
         )}
       </PageTitle>
-      {showsPhone && <MyPhone office={office} isWanted={isWanted} close={closePhone} />}
+      {showsRegistration && (
+        <MyPhone office={office} isWanted={isOpenedByLink} close={closeRegistration} />
+      )}
       {isAdministrator && <NameRequests office={office} />}
       {isHidden ? (
         <EmptyState icon="people" title={t("hidden")}>
@@ -86,7 +90,7 @@ function PeopleTable({ office, owner }: TableProps) {
   const t = useTexts("people");
   const user = useUser();
   const [outcome, setOutcome] = useState<Outcome>();
-  const [renamed, setRenamed] = useState<string>();
+  const [personToRename, setPersonToRename] = useState<string>();
   const undo = async () => {
     const result = await outcome?.undo?.();
     setOutcome(result?.ok === false ? { text: errorText(result, tCommon) } : undefined);
@@ -101,7 +105,11 @@ function PeopleTable({ office, owner }: TableProps) {
     type: "actions",
     cell: (person) =>
       mayChange(person) && (
-        <PersonMenu person={person} rename={() => setRenamed(person.person)} report={setOutcome} />
+        <PersonMenu
+          person={person}
+          rename={() => setPersonToRename(person.person)}
+          report={setOutcome}
+        />
       ),
   };
 
@@ -125,8 +133,12 @@ function PeopleTable({ office, owner }: TableProps) {
           </EmptyState>
         }
       />
-      {renamed !== undefined && (
-        <RenamePerson person={renamed} report={setOutcome} close={() => setRenamed(undefined)} />
+      {personToRename !== undefined && (
+        <RenamePerson
+          person={personToRename}
+          report={setOutcome}
+          close={() => setPersonToRename(undefined)}
+        />
       )}
     </>
   );

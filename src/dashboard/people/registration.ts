@@ -54,6 +54,7 @@ export async function findOwnDevice(): Promise<WriteResult<CallerDocument>> {
   const attempt = ++latestAttempt;
   const answer = (await fetchWithCookie("/v1/me")) as WriteResult<CallerDocument>;
   const lookup = answer.ok ? { ...answer, document: withoutRefusedCode(answer.document) } : answer;
+  // Don't let a slow response overwrite that of a later lookup.
   if (attempt === latestAttempt) ownDevice.set(lookup);
   return lookup;
 }
@@ -63,7 +64,10 @@ function withoutRefusedCode(device: CallerDocument): CallerDocument {
   return former?.code === refusedCode ? rest : device;
 }
 
-/** Registers this device again, with the name and the code from its cookie. */
+/**
+ * Registers this device again, with the name and the code from its cookie (`former`). It uses
+ * `sendIfAllowed`, which unlike `send` never opens the sign-in dialog.
+ */
 export async function registerAgain(
   device: CallerDocument,
   former: FormerRegistration,

@@ -1,10 +1,14 @@
-// Lets people unregister their phone in an office that is closed to visitors. In such an office,
-// the Pi doesn't even reveal whether a phone is registered, so every visitor sees this button.
+// Lets people unregister their phone in an office whose dashboard is closed to visitors (people who
+// haven't signed in). In such an office, the Pi doesn't even reveal whether a phone is registered,
+// so every visitor sees this button.
 
 import { sendIfAllowed } from "../connection/requests.ts";
 import { Form } from "../forms/forms.tsx";
 import { useTexts } from "../texts/locale.ts";
 
+/**
+ * This uses `sendIfAllowed` rather than `send`, so that a refusal doesn't open the sign-in dialog.
+ */
 export function RemoveOwnPhone() {
   const t = useTexts("people");
   return (

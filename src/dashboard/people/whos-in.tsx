@@ -88,6 +88,8 @@ export function WhosIn({ office }: { office: LiveOffice }) {
   const perBuilding = byBuilding(
     sortedPeople(office).filter((person) => person.in && person.building),
   ).map(([building, group]) => `${building}: ${group.length}`);
+  // `thisDevice` is the Pi's response about the device that shows this page, and is undefined while
+  // it loads. The device counts as unregistered if the request failed or found no owner.
   const isUnregistered =
     thisDevice !== undefined && !(thisDevice.ok && thisDevice.document.person !== undefined);
 

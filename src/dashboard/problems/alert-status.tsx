@@ -24,6 +24,8 @@ export function AlertStatus({ alerts }: { readonly alerts: ProblemList }) {
   const [start] = alerts.map((alert) => alert.started_at).sort();
   const [silencedUntil] = alerts.flatMap((alert) => alert.silenced_until ?? []).sort();
   const singleAlert = alerts.length === 1 ? alerts[0] : undefined;
+  // `figures` holds the alert's details. `findSensor` only has a result if the alert comes from a
+  // rule that checks one sensor, rather than the whole room.
   const thermometer = singleAlert?.figures.kind === "temperature" && findSensor(singleAlert);
 
   return (

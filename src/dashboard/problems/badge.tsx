@@ -8,6 +8,7 @@ import { isSerious } from "./room-look.ts";
 export function ProblemBadge() {
   const locale = useLocale();
   const alerts = useProblems().all.filter(isSerious);
+  // The list has the most severe alert first.
   const [worst] = alerts;
   if (worst === undefined) return null;
 

@@ -41,8 +41,10 @@ export function findChartHref(alert: TimedAlert): string | undefined {
 
   const endMs = end === undefined ? nodeNowMs() : Date.parse(end) + AFTER_MS;
   const neededS = (endMs - Date.parse(start) + BEFORE_MS) / SECOND_MS;
+  // `PERIODS` is ordered from shortest to longest.
   const [period = "year"] =
     Object.entries(PERIODS).find(([, length]) => length.spanS >= neededS) ?? [];
+  // An empty `until` is left out of the URL, so the chart of a current alert ends now.
   const until = end === undefined ? "" : new Date(endMs - (endMs % MINUTE_MS)).toISOString();
 
   const sensor = findSensor(alert);

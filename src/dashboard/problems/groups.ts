@@ -29,9 +29,12 @@ export function groupByCause(problems: readonly AlertDocument[]): readonly Cause
   const byId = new Map(problems.map((problem) => [problem.id, problem]));
   const rootOf = (problem: AlertDocument): AlertDocument => {
     const cause = byId.get(problem.cause);
-    // A problem that nothing else has caused has its own ID in `cause`.
-    const isRoot = cause !== undefined && (cause.cause === cause.id || !byId.has(cause.cause));
-    return isRoot ? cause : problem;
+    // The list has only two levels, so a problem only goes below a cause that is at the top level.
+    // That is the case if the cause names itself as its `cause`, or names a problem that isn't
+    // listed.
+    const isCauseTopLevel =
+      cause !== undefined && (cause.cause === cause.id || !byId.has(cause.cause));
+    return isCauseTopLevel ? cause : problem;
   };
   return [...groupBy(problems, rootOf)].map(([problem, related]) => ({
     problem,

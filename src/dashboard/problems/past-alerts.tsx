@@ -44,7 +44,7 @@ export function PastAlerts() {
       key: "end",
       title: t("pastAlerts.resolved"),
       cell: (alert) =>
-        `${format.dateTime(alert.resolved_at)} (${format.age(measureSeconds(alert))})`,
+        `${format.dateTime(alert.resolved_at)} (${format.age(durationInSeconds(alert))})`,
       sortValue: ({ resolved_at }) => Date.parse(resolved_at),
       onPhone: "labelled",
     },
@@ -79,8 +79,8 @@ export function PastAlerts() {
 }
 
 /**
- * Describes a resolved alert. It can still be silenced, because a brief alert may be over before
- * anyone sees it.
+ * Describes a resolved alert. A brief alert may be over before anyone sees it, so administrators
+ * can silence it from here, which pauses its notifications in case it comes back.
  */
 function Summary({ alert }: { readonly alert: ResolvedAlertDocument }) {
   const locale = useLocale();
@@ -100,6 +100,6 @@ function Summary({ alert }: { readonly alert: ResolvedAlertDocument }) {
   );
 }
 
-function measureSeconds({ started_at, resolved_at }: ResolvedAlertDocument): number {
+function durationInSeconds({ started_at, resolved_at }: ResolvedAlertDocument): number {
   return (Date.parse(resolved_at) - Date.parse(started_at)) / SECOND_MS;
 }

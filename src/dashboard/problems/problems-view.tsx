@@ -1,5 +1,8 @@
 // The Alerts page, and the shorter lists of problems that other pages load through notes.tsx.
-// groups.ts decides which problems share a row.
+//
+// Problems are grouped in two steps (see groups.ts). A `Cause` is a problem together with its
+// effects, such as an offline Pi and its stale readings. A `ProblemGroup` is one row of the table,
+// with either a single cause or many similar ones, such as twelve low batteries.
 
 import type { ComponentChildren } from "preact";
 import { lazy } from "../parts/lazy.tsx";
@@ -312,12 +315,12 @@ function searchText(problem: Problem, locale: Locale): string {
 }
 
 /** Any names beyond this number are only counted. */
-const PIS_MAX = 3;
+const NAMES_MAX = 3;
 
-/** Joins the first few names and counts the rest, as in "hall, lab, lobby +2". */
+/** Joins the first few names of Pis or rooms, and counts the rest, as in "hall, lab, lobby +2". */
 export function pisText(names: readonly string[]): string {
-  const more = names.length > PIS_MAX ? ` +${names.length - PIS_MAX}` : "";
-  return names.slice(0, PIS_MAX).join(", ") + more;
+  const more = names.length > NAMES_MAX ? ` +${names.length - NAMES_MAX}` : "";
+  return names.slice(0, NAMES_MAX).join(", ") + more;
 }
 
 /** Returns the link to the page where someone can fix the problem, or learn more about it. */

@@ -77,6 +77,8 @@ export function listRuleMessages(problems: ProblemList, locale: Locale): readonl
  * because the room's value next to the message may look harmless.
  */
 function writeMessage(alert: Problem, { settings, format }: Locale): string {
+  // `figures` holds the alert's details: the rule's message (`say`), and the reading's kind and
+  // value.
   const message = messageIn(settings.language, String(alert.figures.say));
   const kind = String(alert.figures.kind);
   if (!isSerious(alert) || !findSensor(alert)) return message;

@@ -50,6 +50,7 @@ export function Figures({ report }: { readonly report: ReportDocument }) {
   const { formats } = useLocale().format;
   const tCommon = useTexts("common");
   const t = useTexts("report");
+  // An order is the name of a field, with a leading "-" if the highest value comes first.
   const [order, setOrder] = useQueryChoice<ReportOrder | "name">("sort", ORDERS, "name");
 
   const columns = COLUMNS.filter((column) => report.office[column] !== null);
@@ -69,7 +70,8 @@ export function Figures({ report }: { readonly report: ReportDocument }) {
   const hasFloors = order === "name" && hasSeveralFloors(rooms);
   const byFloor = groupBy(rooms, (room) => (hasFloors ? floorTitle(room, tCommon) : ""));
   const floorTotals = new Map(report.floors.map((floor) => [floorTitle(floor, tCommon), floor]));
-  const titles = [...byFloor.keys()].sort((a, b) => trueLast(!a, !b) || compareNames(a, b));
+  // Rooms without a floor have the title "", and come last.
+  const floorTitles = [...byFloor.keys()].sort((a, b) => trueLast(!a, !b) || compareNames(a, b));
 
   const cells = (figures?: ReportFigures) => (
     <>
@@ -115,9 +117,9 @@ export function Figures({ report }: { readonly report: ReportDocument }) {
               ))}
             </tr>
           </thead>
-          {titles.map((title) => (
+          {floorTitles.map((title) => (
             <tbody key={title}>
-              {titles.length > 1 && (
+              {floorTitles.length > 1 && (
                 <tr class="sum">
                   <th scope="rowgroup">{title || tCommon("noFloor")}</th>
                   {cells(floorTotals.get(title))}

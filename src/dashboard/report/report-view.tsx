@@ -54,6 +54,7 @@ export function ReportView({ office, period, floor }: Props) {
     everyMs: ({ progress }) => (progress === null ? undefined : POLL_MS),
   });
   const report = read.data;
+  // `office.data` is the fraction of the period that has readings.
   const isDefaultPeriodEmpty = period === "" && report?.progress === null && !report.office.data;
   useEffect(() => {
     if (isDefaultPeriodEmpty) setDefaultPeriod("this-week");
@@ -81,6 +82,7 @@ export function ReportView({ office, period, floor }: Props) {
 
   const rooms = [...office.rooms.values()];
   const floors = floorsOf(rooms, t).filter(({ key }) => key !== "");
+  // A floor such as "2" can match in several buildings. It only gets a title if it matches once.
   const floorKeys = floorsCalled(floor, rooms);
   const shownFloor = floors.find(({ key }) => floorKeys.length === 1 && key === floorKeys[0]);
 

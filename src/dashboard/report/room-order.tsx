@@ -8,7 +8,11 @@ import { usePath, withQuery } from "../browser/address.ts";
 
 export const ROOMS_ID = "report-rooms";
 
-/** As in other tables, a "-" puts the highest values first. */
+/**
+ * Each order names a field of the report, and a "-" puts the highest values first. `use` is the
+ * share of working hours in which a room was in use, and `data` is the share of the period that has
+ * readings. Fields that end in `_h` count hours.
+ */
 export const ORDERS = [
   "-use",
   "use",

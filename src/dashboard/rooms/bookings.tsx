@@ -1,4 +1,7 @@
 // Shows the bookings from a room's calendar, either as a short status or as a list.
+//
+// `calendar.bookings` is sorted and has no past bookings, so its first item is the current booking
+// or the next one. `useTimedText` recomputes a text every second.
 
 import type { BookingsDocument } from "#office/calendars/schemas";
 import type { RoomDocument } from "#office/rooms/schemas";
@@ -21,7 +24,7 @@ export function BookingLine({ room, calendar }: Props & { readonly room: RoomDoc
     if (from && format.isOfficeToday(from))
       return t("bookings.from", { time: format.officeClock(from) });
 
-    // The word "Free" already says that a room isn't booked.
+    // Omit "not booked" if bookings may be missing, or if the room is already labelled "Free".
     return isOutdated(calendar) || room.state === "free" ? "" : t("bookings.notBooked");
   });
   return text === "" ? null : <span class="booking">{text}</span>;
@@ -34,14 +37,14 @@ export function NoShowNote({ room }: { readonly room: RoomDocument }) {
   return <span class="booking">{t("presences.nobody-came")}</span>;
 }
 
-/** Returns a text such as "Free until 09:30", or "" unless a free room is booked later today. */
+/** Returns a text such as "Free until 09:30" if a free room is booked later today, or else "". */
 export function useFreeUntil(room: RoomDocument, calendar: BookingsDocument | undefined): string {
   const { format, t } = useLocale();
   const isFree = room.state === "free" && room.state_reason === null;
-  const from = isFree && calendar && !bookedUntil(calendar) && calendar.bookings[0]?.from;
+  const nextStart = isFree && calendar && !bookedUntil(calendar) && calendar.bookings[0]?.from;
   return useTimedText(() =>
-    from && format.isOfficeToday(from)
-      ? t("bookings.freeUntil", { time: format.officeClock(from) })
+    nextStart && format.isOfficeToday(nextStart)
+      ? t("bookings.freeUntil", { time: format.officeClock(nextStart) })
       : "",
   );
 }

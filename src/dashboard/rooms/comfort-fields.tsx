@@ -19,17 +19,21 @@ import { settingsTexts } from "../forms/settings-texts.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 
 interface Props {
+  /** The limits that the room overrides. It uses the office's values for the others. */
   readonly limits: Partial<ComfortSettings>;
   change(limits: Partial<ComfortSettings>): void;
 }
 
-/** The fields are folded unless the room has its own limits. An empty one shows the office's. */
+/**
+ * Shows a number field for each limit. The section starts collapsed unless the room has its own
+ * limits. An empty field shows the office's limit.
+ */
 export function ComfortFields({ limits, change }: Props) {
   const t = useTexts("room-panel");
   const { names } = settingsTexts(useLocale());
   const [isOpen, setOpen] = useState(Object.keys(limits).length > 0);
   const read = useRead<SettingsDocument>("/v1/settings");
-  const office = read.data && findOfficeRange(read.data);
+  const officeRange = read.data && findOfficeRange(read.data);
 
   return (
     <details class="wide" open={isOpen} onToggle={(event) => setOpen(event.currentTarget.open)}>
@@ -47,7 +51,7 @@ export function ComfortFields({ limits, change }: Props) {
               <label for={`room-${field}`}>{names.title(path)}</label>
               <Amount
                 common={{ id: `room-${field}`, required: false }}
-                schema={{ minimum: min, maximum: max, default: office?.[field] }}
+                schema={{ minimum: min, maximum: max, default: officeRange?.[field] }}
                 name={field}
                 path={path}
                 around={limits}
@@ -65,6 +69,7 @@ export function ComfortFields({ limits, change }: Props) {
 /** Returns the office's comfort range, with defaults for the limits that it hasn't set. */
 function findOfficeRange(settings: SettingsDocument): ComfortSettings {
   const unit = mappingOf(settings.values.office).temperature_unit;
+  // In an office that uses °F, `adaptDefault` moves a temperature to the nearest whole °F.
   const defaults = mapComfortFields((field) =>
     adaptDefault(`comfort_range.${field}`, DEFAULT_COMFORT[field], unit),
   );

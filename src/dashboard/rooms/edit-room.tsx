@@ -10,6 +10,7 @@ const RoomPanel = lazy(async () => (await import("./room-panel.tsx")).RoomPanel)
 
 /** Returns the `panel` to render and a function to `open` it. Only administrators get either. */
 export function useRoomPanel(office: LiveOffice, room: RoomDocument) {
+  // Store the room's key instead of a flag, so that the panel isn't open for the next room too.
   const [openKey, setOpenKey] = useState<string>();
   if (!may(useUser(), "administer")) return {};
 

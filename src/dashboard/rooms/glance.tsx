@@ -47,6 +47,8 @@ export function Glance({ office, problems, counts }: Props) {
   // the room is stuffy.
   const named = problems.filter((problem) => !isSuggestion(problem));
   const parts = troubleParts(office, named, locale);
+
+  // An office without any readings gets neither "all fine" nor the counts.
   if ([...office.rooms.values()].some(({ readings }) => Object.keys(readings).length > 0)) {
     if (parts.length === 0) parts.push({ tone: "fine", text: t("allFine") });
     if (counts !== "none") parts.push(...countParts(office, t));
@@ -74,6 +76,9 @@ function troubleParts(office: LiveOffice, problems: ProblemList, locale: Locale)
   const critical = nameCriticalAlerts(problems, locale);
   const warnings = problems.filter(({ severity }) => severity === "warning");
   const infos = nameAll(problems.filter((problem) => !isSerious(problem)));
+
+  // The order of urgency is: critical alerts, warnings from the office's rules, other warnings,
+  // uncomfortable rooms, low batteries (`canWait`), and finally information.
   const parts = [
     ...critical,
     ...nameAll(warnings.filter((problem) => isOfType(problem, "rule"))),
@@ -93,6 +98,8 @@ function troubleParts(office: LiveOffice, problems: ProblemList, locale: Locale)
   const omitted = parts.slice(named.length);
   if (omitted.length === 0) return named;
 
+  // If any problem was left out, count all problems. If only uncomfortable rooms were, count those
+  // rooms.
   const total = omitted.some(({ tone, href }) => tone === "critical" || href === PROBLEMS_HREF)
     ? troublePart(t("problemTotal", { count: problems.length }), PROBLEMS_HREF)
     : troublePart(t("outOfRange.total", { count: rooms.length }), ATTENTION_HREF);

@@ -124,8 +124,12 @@ function Rooms({ office, size }: { office: LiveOffice; size: "small" | "large" }
   const floors = floorsOf(office.rooms.values(), t);
   const rows = roomRows(office, floors, useProblems());
   const hasFloors = hasSeveralFloors(office.rooms.values());
+  // Sorting by a reading needs live values for all rooms. Otherwise, the rooms on screen are
+  // enough.
   useLiveRooms(isSortedByReading(query.get("sort")) ? "all" : "shown");
 
+  // In a large office, the links in `RoomCounts` set the state filter instead of the toolbar. The
+  // table then gets that filter's options as `counted`.
   const byFloor = floorFilter<RoomRow>(floors, t);
   const byState = {
     key: "show",

@@ -74,7 +74,7 @@ function FloorPlan(props: FloorPlanProps) {
   const { shown, plan, refresh } = props;
   const { key: floor, title, rooms } = props.floor;
   const t = useTexts("common");
-  /** Positions that are being saved. */
+  /** The positions of the rooms that are being dragged or saved. They override the stored ones. */
   const [moved, setMoved] = useState<Readonly<Record<string, PlanPlace>>>({});
   const [mode, setMode] = useState<PlanMode>("view");
   const [ratio, setRatio] = useState(DEFAULT_RATIO);
@@ -253,10 +253,12 @@ const ARROW_KEYS: Readonly<Record<string, PlanPlace>> = {
 function classifyTrouble(room: RoomDocument, problems: ProblemList) {
   if (problems.some(isCritical)) return "critical";
 
+  // The look is "silent" if no readings arrive, or says how the room is outside its comfort range.
   const look = decideRoomLook(room, problems);
   if (look !== "other") return look;
 
-  // The room has some other serious alert. The only kind that can wait is a low battery.
+  // "other" stands for any other serious alert. `canWait` is only true for a low battery, so if all
+  // serious alerts can wait, they are about batteries.
   const urgent = problems.find((problem) => isSerious(problem) && !canWait(problem));
   if (urgent === undefined) return "battery";
 

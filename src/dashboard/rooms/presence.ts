@@ -4,18 +4,26 @@ import type { TFunction } from "i18next";
 import type { BookingsDocument } from "#office/calendars/schemas";
 import type { RoomDocument } from "#office/rooms/schemas";
 
-/** Describes a room's state. Returns undefined if it has no calendar, motion sensor or counter. */
+/**
+ * Describes a room's state. Returns undefined if it has no calendar, motion sensor or people
+ * counter.
+ */
 export function presenceText(room: RoomDocument, t: TFunction<"common">): string | undefined {
   const { state, state_reason: reason, occupancy } = room;
   const { count } = occupancy;
   if (reason === "no-source") return undefined;
   if (reason === "sensor-offline" && count !== null) return t("lastCounted", { count });
-  // A booking holds even if no one has arrived, so the room is still called booked.
+  // If a sensor or the calendar is offline, show that instead of the state. "nobody-came" is the
+  // exception, because a room stays booked even if no one has arrived.
   if (reason !== null && reason !== "nobody-came") return t(`presences.${reason}`);
   return state === "in-use" && count ? t("peopleHere", { count }) : t(`presences.${state}`);
 }
 
-/** Returns the CSS class for a room's state. It avoids `empty`, which `EmptyState` already uses. */
+/**
+ * Returns the CSS class for a room's state. The state "empty" means that no one is in a room that
+ * can't be booked, such as a kitchen. Its class is `shared`, because the `EmptyState` component
+ * already uses `empty`.
+ */
 export function stateClass({ state }: RoomDocument): string {
   return state === "empty" ? "shared" : state;
 }
@@ -30,6 +38,7 @@ export function isOutdated({ updated_at, problem }: BookingsDocument): boolean {
  * Returns undefined if the room isn't booked now.
  */
 export function bookedUntil({ now, bookings }: BookingsDocument): string | undefined {
+  // `now` is the calendar's current state. While the room is booked, the first booking is current.
   let until = now === "booked" || now === "nobody-came" ? bookings[0]?.to : undefined;
   // All times are ISO strings in UTC, so they can be compared as text.
   for (const { from, to } of bookings) if (until && from <= until && to > until) until = to;

@@ -65,23 +65,27 @@ export const RoomCard = memo(function Card(props: RoomRow) {
   const { room, place, problems, people, actuators = [], calendar, thermostat } = props;
   const { t } = useLocale();
   const [main, ...others] = shownReadings(room, problems);
-  // The look is the main reason to highlight the room. "silent" means that no readings arrive.
+  // The look is the main reason to highlight the room, such as "stuffy", "warm" or "silent" (no
+  // readings arrive). It is undefined if the room is fine.
   const look = decideRoomLook(room, problems);
   const isStale = look === "silent";
 
+  // `target` is what a person last set or cleared, and `appliedDegC` is what is in effect now.
   const target = lastTarget(room);
-  const targetC = appliedTarget(room, thermostat);
+  const appliedDegC = appliedTarget(room, thermostat);
   const temperature = currentTemperature(room.readings.temperature);
   const undo = useRecentUndo(target);
   // A thermostat that is off, saving energy or protecting against frost shows a badge instead of a
   // target.
-  const isPaused = thermostat !== undefined && targetC === undefined;
+  const isPaused = thermostat !== undefined && appliedDegC === undefined;
+  // A target is "followed" if a thermostat or a rule uses it.
   const hasTarget = !isPaused && room.followed_targets.includes("temperature");
 
   const isSimulated = Object.values(room.readings).some(({ simulated }) => simulated);
   const isEmpty = Object.keys(room.readings).length + actuators.length + problems.length === 0;
   const stuffyAir = look === "stuffy" ? room.readings.co2 : undefined;
   const criticalClass = problems.some(isCritical) ? " critical" : "";
+  // This ref tracks whether the card is on screen.
   const element = useShownRoom(room.room);
 
   return (
@@ -116,7 +120,7 @@ export const RoomCard = memo(function Card(props: RoomRow) {
           <Target
             room={room.room}
             target={target}
-            scheduled={targetC}
+            scheduled={appliedDegC}
             temperature={temperature}
             undo={undo}
             action={thermostat?.action}
@@ -154,7 +158,12 @@ export const RoomCard = memo(function Card(props: RoomRow) {
       )}
       {!stuffyAir && main?.kind === "temperature" && (
         <div class="card-chart">
-          <Sparkline room={room.room} kind="temperature" current={temperature} target={targetC} />
+          <Sparkline
+            room={room.room}
+            kind="temperature"
+            current={temperature}
+            target={appliedDegC}
+          />
         </div>
       )}
     </li>
@@ -169,7 +178,8 @@ function NextStep({ room, thermostat, actuators = [] }: RoomRow) {
   }
 
   const next = thermostat ? thermostat.next : actuators[0]?.next;
-  // The sentences about other events are too long for a card. The room's page has them.
+  // Only show a change that happens at a value ("threshold") or at a time (`at`). The sentences
+  // about other events are too long for a card, and appear on the room's page.
   if (next === undefined || !(next.type === "threshold" || "at" in next)) return null;
   return <span class="card-reason">{nextChangeText(next, { actuators, room }, locale)}</span>;
 }
@@ -187,7 +197,10 @@ export function LimitColour({ kind, room, children }: LimitColourProps) {
   return <div class={`past-limit tone-${DISCOMFORT_TONES[discomfort]}`}>{children}</div>;
 }
 
-/** Shows a room's alerts, the worst first. The messages of rules are always shown in full. */
+/**
+ * Shows a room's alerts: serious alerts from rules, then other problems, and then the rules'
+ * friendly suggestions. `problems` must have the worst first.
+ */
 export function RoomTrouble({ room, problems }: Pick<RoomRow, "room" | "problems">) {
   const locale = useLocale();
   const [worst] = problems;
@@ -221,13 +234,14 @@ function OtherTrouble({ room, problems }: Pick<RoomRow, "room" | "problems">) {
   const icon = SEVERITY_LOOKS[worst?.severity ?? "info"].icon;
   const look = decideRoomLook(room, problems);
   const isSilent = look === "silent";
-  const stale = isSilent
+  // A silent room already says that no readings arrive, so it needn't name a stale one.
+  const staleAlert = isSilent
     ? undefined
     : problems.find((problem) => isOfType(problem, "reading-stale"));
   const [first, ...more] = titlesOf(withoutStaleAlerts(problems), locale);
   const reasons = [
     ...room.out_of_range.map((discomfort) => t(`roomLooks.${discomfort}`)),
-    stale && t("roomList.staleReading", { device: stale.figures.device }),
+    staleAlert && t("roomList.staleReading", { device: staleAlert.figures.device }),
     first,
     more.length > 0 && t("moreProblems", { number: more.length }),
   ].filter(Boolean);

@@ -84,6 +84,7 @@ export function roomColumns(
       sortValue: ({ thermostat }) => rankIn(ACTION_ORDER, thermostat?.action),
     },
   ];
+  // Each `cell` function returns a falsy value for a room that has nothing to show.
   return columns.filter(({ cell }) => rows.some(cell));
 }
 
@@ -153,6 +154,7 @@ function ThermostatCell({ thermostat }: { readonly thermostat: ThermostatDocumen
   if (action === "unknown" || state === "unknown" || value === undefined) {
     return <span class="muted">{t("presences.unknown")}</span>;
   }
+  // The key is `ecoAt` or `standbyAt` while the thermostat saves energy, and otherwise `idleAt`.
   const text = t(`roomList.${savingOf(thermostat) ?? "idle"}At`, { value });
   return <span class="muted room-action">{text}</span>;
 }

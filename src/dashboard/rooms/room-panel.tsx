@@ -51,8 +51,10 @@ export function RoomPanel({ office, room: existingRoom, close }: Props) {
   const [edited, setEdited] = useState<Edited>({});
   // The room, with each field as it was before the user edited it.
   const [original, setOriginal] = useState<RoomDocument>();
+  // `saveEdit` merges the user's edits with the latest version of the room. If someone else has
+  // changed the same field, it asks in `conflictDialog` which value to keep.
   const { saveEdit, conflictDialog } = useSaveEdit();
-  const [address, setAddress] = useState("");
+  const [calendarAddress, setCalendarAddress] = useState("");
   const [isBusy, setBusy] = useState(false);
   const [status, setStatus] = useState("");
   const [error, setError] = useState("");
@@ -78,10 +80,12 @@ export function RoomPanel({ office, room: existingRoom, close }: Props) {
   };
 
   const fail = (failed: FailedRequest) => {
+    // An error's `place` is the path of the field that it is about.
     const isTaken = failed.status === CONFLICT && failed.errors?.[0]?.place.at(-1) === "name";
     setStatus("");
     if (isTaken) return setError(t("nameTaken", { name: name.trim() }));
 
+    // "crossed-limits" means that the comfort range's lower limit isn't below its upper limit.
     const crossedLimits = failed.errors?.find(({ type }) => type === "crossed-limits");
     setError(crossedLimits ? texts.mistake(crossedLimits) : errorText(failed, tCommon));
   };
@@ -109,7 +113,7 @@ export function RoomPanel({ office, room: existingRoom, close }: Props) {
     if (!isRoomName(name.trim())) return setError(t("badName"));
 
     // Let the Pi test the calendar's address before saving it, because it's never shown again.
-    const calendarUrl = address.trim();
+    const calendarUrl = calendarAddress.trim();
     setStatus(calendarUrl && t("reading"));
     const feedCheck = calendarUrl
       ? await send("POST", "/v1/calendars/preview", { address: calendarUrl })
@@ -138,7 +142,7 @@ export function RoomPanel({ office, room: existingRoom, close }: Props) {
     setStatus(
       `${t("found", { count: bookings })} ${skipped > 0 ? t("skipped", { count: skipped }) : ""}`,
     );
-    setAddress("");
+    setCalendarAddress("");
   };
 
   const save = async () => {
@@ -191,13 +195,13 @@ export function RoomPanel({ office, room: existingRoom, close }: Props) {
             <label for="room-calendar">{t("calendar")}</label>
             <input
               id="room-calendar"
-              value={address}
+              value={calendarAddress}
               maxLength={ADDRESS_LENGTH_MAX}
               placeholder="https://"
               inputMode="url"
               autocomplete="off"
               aria-describedby="room-calendar-hint"
-              onInput={(event) => setAddress(event.currentTarget.value)}
+              onInput={(event) => setCalendarAddress(event.currentTarget.value)}
             />
             <p class="note" id="room-calendar-hint">
               {hasCalendar ? t("calendarIsSet") : t("calendarHint")}

@@ -52,6 +52,9 @@ export function roomRows(
 
 const URGENCY = { fine: 0, canWait: 1, warning: 2, critical: 3 };
 
+/**
+ * Ranks a room by its worst problem. Any alert above "info" is serious, but a low battery can wait.
+ */
 function rateUrgency({ room, problems }: RoomRow): number {
   const serious = problems.filter(isSerious);
   if (serious.some(isCritical)) return URGENCY.critical;

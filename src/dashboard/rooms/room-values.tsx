@@ -12,7 +12,10 @@ const DISCOMFORT_TONES = { stuffy: "warm", warm: "warm", cold: "cold" } as const
 
 type KindReading = ReturnType<typeof shownReadings>[number];
 
-/** Returns the readings of a room that get a tile and a chart, the main one first. */
+/**
+ * Returns the readings of a room that get a tile and a chart, the main one first. These are the
+ * readings on the room's card, plus motion, which the card leaves out.
+ */
 export function chartedReadings(room: RoomDocument, problems: ProblemList): readonly KindReading[] {
   const { motion } = room.readings;
   const shown = shownReadings(room, problems);
@@ -56,6 +59,7 @@ function TileContent({ kind, reading, room }: KindReading & Pick<Props, "room">)
   const tCommon = useTexts("common");
   const t = useTexts("room-page");
 
+  // Only a contact sensor has `mounted_on`, which says whether it is on a door or a window.
   const { value, unit, stale, age_s, mounted_on } = reading;
   const icon = kind === "temperature" ? "thermometer" : (mounted_on ?? kind);
   const discomfort = stale ? undefined : findDiscomfort(room, kind);

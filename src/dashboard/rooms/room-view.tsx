@@ -55,11 +55,13 @@ function RoomPage({ office, document }: Props) {
   const actuators = actuatorsIn(office, room);
   const thermostat = office.thermostats.get(room);
   const calendar = office.bookings.get(room);
+  // `followed_targets` lists the kinds of target that a thermostat or a rule is using.
   const hasTarget = followed_targets.includes("temperature") || targets.temperature !== undefined;
 
   const measurement = (kind: ReadingKind) => {
     return { title: tCommon(`${kind}.title`, { ns: "kinds" }), kind, source: roomSource(room) };
   };
+  // The chart needs at least one measurement, so it falls back to the temperature.
   const [first = "temperature", ...more] = chartedReadings(document, problems).map(
     ({ kind }) => kind,
   );
@@ -142,13 +144,15 @@ function RoomFacts({ office, document }: Props) {
 /** Names the sensors that the room's readings come from. */
 function Sources({ document: { readings, occupancy } }: Pick<Props, "document">) {
   const t = useTexts("common");
-  const percent = Math.round((occupancy.likelihood ?? 0) * 100);
+  const occupiedPercent = Math.round((occupancy.likelihood ?? 0) * 100);
   const sensors = new Set(Object.values(readings).flatMap((reading) => reading.sensors));
   if (sensors.size === 0) return null;
 
   return (
     <p class="note">
-      {percent > 0 && percent < 100 && `${t("likelihood", { percent })}. `}
+      {occupiedPercent > 0 &&
+        occupiedPercent < 100 &&
+        `${t("likelihood", { percent: occupiedPercent })}. `}
       {t("measuredBy", { sensors: [...sensors].map(sensorName).sort().join(", ") })}
     </p>
   );
@@ -175,6 +179,7 @@ function RoomTarget({ document }: { document: RoomDocument }) {
     );
   }
 
+  // A target that was cleared still gets its actions, so that clearing it can be undone.
   const last = targets.temperature ?? cleared.temperature;
   const temperature = currentTemperature(readings.temperature);
   return (

@@ -47,8 +47,9 @@ const BOOLEAN_LIMITS = { above: 0, below: 1 } as const;
 /** The option for `each_sensor` in the list of sensors. No sensor can have this key. */
 const EACH_SENSOR = "*";
 /**
- * These ready-made rules would raise false alerts if they applied everywhere. They start with an
- * empty value in this field, which the Pi refuses to save.
+ * Maps the name of a ready-made rule to a field that the user must fill in. The rule for a fridge,
+ * for example, would raise false alerts if it applied to every sensor. So it starts with an empty
+ * `sensor`, which the Pi refuses to save.
  */
 const REQUIRED_FIELDS = new Map([
   ["server-room", "room"],
@@ -178,7 +179,10 @@ function Editor({ value, change, ...props }: ListProps & Pick<Draft, "sensors" |
   );
 }
 
-/** Whether a rule may switch an actuator. Some conditions are only available for alerts. */
+/**
+ * Whether a rule may switch an actuator. Rules about windows, doors, individual sensors or a room
+ * that `needs` cooling can only raise alerts.
+ */
 function canSwitch({ window, door, needs, sensor, each_sensor }: WrittenRule): boolean {
   return !(window || door || needs || each_sensor) && sensor === undefined;
 }
@@ -231,7 +235,10 @@ function CauseLine({ draft }: PartProps) {
   );
 }
 
-/** Replaces the cause of a rule, and removes any action that the new cause does not allow. */
+/**
+ * Replaces the cause of a rule, and removes any action that the new cause does not allow. A rule
+ * without a cause ("") can't raise an alert, and one for a window or door can't switch anything.
+ */
 function chooseCause({ set }: Draft, cause: string): void {
   if (cause === "") set({}, [...CAUSE_FIELDS, "say", "severity"]);
   else if (!isKind(cause)) set({ [cause]: "open" }, [...CAUSE_FIELDS, "switch"]);
@@ -331,7 +338,7 @@ function ConditionLine({ draft }: PartProps) {
     ...optionsOf(["occupied", "empty"], word),
   ];
   const places = rooms.map(({ key, name }): Option => [key, t("rules.inRoom", { room: name })]);
-  const hasRoom = rule.sensor === undefined || rule.room !== undefined;
+  const showsRoomChoice = rule.sensor === undefined || rule.room !== undefined;
   const noRoom = t(isRequired(draft, "room") ? "rules.chooseRoom" : "rules.anyRoom");
   const hours: Option[] = [
     ["", t("rules.anyHour")],
@@ -343,7 +350,7 @@ function ConditionLine({ draft }: PartProps) {
   return (
     <div class="line">
       <Choice draft={draft} name="while" options={occupancies} />
-      {hasRoom && <Choice draft={draft} name="room" options={[["", noRoom], ...places]} />}
+      {showsRoomChoice && <Choice draft={draft} name="room" options={[["", noRoom], ...places]} />}
       <Choice draft={draft} name="hours" options={hours} />
       {rule.hours === period && (
         <Input draft={draft} name="hours" change={(next) => changeHours(next ?? period)} />
@@ -438,6 +445,7 @@ function Input({ draft, name, lead, ...overrides }: InputProps) {
   const { texts } = useForm();
   const field = { ...fieldOf(draft, name), ...overrides };
   const isHours = name === "hours";
+  // `title` is only used without a `lead`, which is the case for the hours and for the limits.
   const { title } = texts.field(isHours ? field.path : `${draft.path}.limit`, "");
   const control = isHours ? name : controlFor(field.schema, name, draft.rule[name]);
 

@@ -1,4 +1,5 @@
-// Describes a rule with the names and formats of the open dashboard.
+// Describes an alert or automation rule in a sentence, using the user's language and temperature
+// unit, and the current names of rooms and devices.
 
 import { describeRule, type WrittenRule } from "#office/settings/shared/rule-sentence";
 import type { LiveOffice } from "../connection/office.ts";

@@ -24,7 +24,10 @@ const ROOM = new URLSearchParams(location.search).get("room") ?? "";
 
 /** How often to reload the floor plan, which rarely changes. */
 const PLAN_MS = 600_000;
-/** A state with more characters, such as "Desconhecido", is wrapped onto two lines. */
+/**
+ * The style sheet shrinks a text according to its `--length`. A state with more characters than
+ * this, such as "Desconhecido", is wrapped onto two lines instead of shrinking further.
+ */
 const LINE_LENGTH_MAX = 11;
 /** Each state has its own shape, for people who can't tell the colours apart. */
 const SHAPES = {
@@ -102,7 +105,7 @@ function decideSignState(
     at && t("doorSign.until", { time: format.officeClock(at) });
 
   if (state === "unknown") return { state, word: t("presences.unknown"), note: text };
-  // An unoccupied room that can't be booked is "empty" instead of "free".
+  // An unoccupied room that can't be booked gets the symbol of a free room, but says "empty".
   if (state === "empty") return { state: "free", word: text };
   if (state === "free") {
     const next = calendar?.bookings[0]?.from;

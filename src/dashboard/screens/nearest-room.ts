@@ -44,6 +44,7 @@ export function nearestRoom(
     return Math.hypot((here.x - there.x) * PLAN_RATIO, here.y - there.y);
   };
 
+  // The calendar only lists current and future bookings, so it is enough to check their start.
   const staysFree = ({ calendar }: FreeRoom) =>
     !calendar?.bookings.some((booking) => Date.parse(booking.from) < nowMs + FREE_MS_MIN);
 

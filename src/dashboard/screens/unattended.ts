@@ -22,10 +22,10 @@ export interface ScreenProps {
 /** Keeps the display awake, the clock correct, and the page at a URL that works. */
 export function useUnattended(connection: LiveConnection): void {
   useWorkingAddress(connection);
-  useInterval(CHECK_MS, wakeUp);
+  useInterval(CHECK_MS, syncClockAndStayAwake);
   // Also run after each reconnection. A tablet that has been asleep has lost its wake lock, and its
   // clock has stood still.
-  useEffect(() => void wakeUp(), [connection.state === "live"]);
+  useEffect(() => void syncClockAndStayAwake(), [connection.state === "live"]);
 }
 
 let wakeLock: WakeLockSentinel | undefined;
@@ -34,7 +34,7 @@ let wakeLock: WakeLockSentinel | undefined;
  * Fetches the Pi's time, and requests a wake lock if we have none. Browsers only offer wake locks
  * over HTTPS, and refuse them while the page is hidden.
  */
-async function wakeUp(): Promise<void> {
+async function syncClockAndStayAwake(): Promise<void> {
   piFetch("/v1/health", { method: "HEAD", cache: "no-store" }).then(syncNodeClock, () => {});
   if (wakeLock?.released === false) return;
   wakeLock = await navigator.wakeLock?.request("screen").catch(() => undefined);
@@ -46,6 +46,7 @@ async function wakeUp(): Promise<void> {
  * wouldn't be available at the other address.
  */
 function useWorkingAddress(connection: LiveConnection): void {
+  // This is the origin of the Pi that sends the live data, if that isn't the page's own origin.
   const otherOrigin = useRef<string | undefined>(undefined);
   if (connection.state === "live") otherOrigin.current = connection.via;
   if (connection.state === "lost") otherOrigin.current = undefined;

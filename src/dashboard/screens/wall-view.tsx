@@ -75,12 +75,16 @@ export function WallView({ office, connection }: ScreenProps) {
     Math.max(1, Math.floor((height * TILES_SHARE) / TILE_HEIGHT_MIN));
   const isPaged = rooms.length > tilesPerPage;
   const pages = isPaged ? paginate(floor ? [floor] : floors, tilesPerPage) : [];
-  const page = useTimedText((nowMs) => String(Math.floor(nowMs / PAGE_MS) % (pages.length || 1)));
-  const { title, rooms: visibleRooms } = pages[Number(page)] ?? { title: "", rooms };
+  // `useTimedText` recomputes a string every second, and re-renders when it changes.
+  const pageIndex = useTimedText((nowMs) =>
+    String(Math.floor(nowMs / PAGE_MS) % (pages.length || 1)),
+  );
+  const { title, rooms: visibleRooms } = pages[Number(pageIndex)] ?? { title: "", rooms };
   const longestName = Math.max(...rooms.map(({ room }) => roomName(room).length));
 
   const names = peopleIn(office);
   const unknown = unknownPeopleText(office, t);
+  // Show an address that people can open on their own phones, rather than "localhost".
   const pageHost = new URL(lastingUrl(location.origin, office.self)).host;
   const hint = useHidesPeople() ? t("peopleHidden") : t("registerAt", { host: pageHost });
 
@@ -98,6 +102,7 @@ export function WallView({ office, connection }: ScreenProps) {
       isCritical(problem),
   );
   const isDimmed = useNight(rooms) && !problems.some(isCritical);
+  // Keep the display awake, and the page at a URL that works.
   useUnattended(connection);
 
   return (
@@ -109,7 +114,7 @@ export function WallView({ office, connection }: ScreenProps) {
         {office.recordings.size > 0 && <span class="tag">{t("recordedData")}</span>}
         {isPaged && (
           <p class="wall-page">
-            {FLOOR === null && <b>{title}</b>} {Number(page) + 1} / {pages.length}
+            {FLOOR === null && <b>{title}</b>} {Number(pageIndex) + 1} / {pages.length}
           </p>
         )}
         <WallClock />
@@ -181,6 +186,7 @@ function WallTile({ room, office, longestName }: TileProps) {
   const isStale = look === "silent";
   const critical = problems.some(isCritical) ? " critical" : "";
   const trouble = look && !isStale ? " trouble" : "";
+  // The Pi is told which rooms are visible, and sends their changes without delay.
   const element = useShownRoom(room.room);
 
   return (
@@ -230,6 +236,7 @@ function TileState({ room, office }: Pick<TileProps, "room" | "office">) {
   const [suggestion] = listRuleMessages(problems.filter(isSuggestion), locale);
   const calendar = office.bookings.get(room.room);
   const presence = presenceText(room, t);
+  // The look is "silent" if no readings arrive. Otherwise, it names what is wrong, if anything.
   const look = decideRoomLook(room, problems);
   const isStale = look === "silent";
   const discomfort = look === "stuffy" || look === "warm" || look === "cold" ? t(look) : "";

@@ -101,21 +101,25 @@ async function fetchAnswer(question: string, locale: Locale, user?: User): Promi
   if (offer !== undefined) return { answer: locale.t("pressToDo"), isUnderstood: true, offer };
 
   const { answer, suggestions = [], intent, alternative, link } = document;
+  // If the command would have no effect, the Pi may suggest a target as an `alternative`.
   if (alternative) return { answer, isUnderstood: true, offer: targetOffer(alternative, locale) };
 
   return { answer, suggestions, link, isUnderstood: intent !== "unknown" };
 }
 
 /** Whether an answer proposes a change that a visitor can't make. */
-async function needsSignIn({ switch: desired, thermostat }: AnswerDocument): Promise<boolean> {
+async function needsSignIn({
+  switch: switchRequest,
+  thermostat,
+}: AnswerDocument): Promise<boolean> {
   // A visitor can neither switch an actuator nor change a thermostat's mode.
-  if (thermostat === undefined) return desired !== undefined;
+  if (thermostat === undefined) return switchRequest !== undefined;
   return thermostat.mode !== (await fetchThermostat(thermostat.room))?.mode;
 }
 
 /** Returns an offer for the change that an answer proposes, or undefined if it proposes none. */
 function createOffer(answer: AnswerDocument, locale: Locale): Offer | undefined {
-  const { switch: desired, target, thermostat } = answer;
+  const { switch: switchRequest, target, thermostat } = answer;
   const { t, format } = locale;
   if (thermostat !== undefined) {
     const { room, mode, preset } = thermostat;
@@ -135,12 +139,16 @@ function createOffer(answer: AnswerDocument, locale: Locale): Offer | undefined 
   }
 
   if (target !== undefined) return targetOffer(target, locale);
-  if (desired === undefined) return undefined;
+  if (switchRequest === undefined) return undefined;
 
-  const { name, ...request } = desired;
-  const names = { room: roomName(desired.room), actuator: name };
-  const action = t(desired.state === "on" ? "offers.actuatorOn" : "offers.actuatorOff", names);
-  const span = desired.for && format.span(Number.parseFloat(desired.for));
+  const { name, ...request } = switchRequest;
+  const names = { room: roomName(switchRequest.room), actuator: name };
+  const action = t(
+    switchRequest.state === "on" ? "offers.actuatorOn" : "offers.actuatorOff",
+    names,
+  );
+  // The Pi always sends this duration in seconds, such as "1800s".
+  const span = switchRequest.for && format.span(Number.parseFloat(switchRequest.for));
   const label = span ? t("offers.for", { action, span }) : action;
   return { label, run: () => switchNow(request, locale) };
 }
@@ -170,6 +178,7 @@ async function setTarget(target: AskedTarget, locale: Locale): Promise<string> {
     return kind === "temperature" ? withThermostat(done, room, locale) : done;
   }
 
+  // A warning means that the target was saved, but that no device is following it.
   const isOff = kind === "temperature" && (await fetchThermostat(room))?.mode === "off";
   return `${done}. ${t(isOff ? "targetWhileOff" : "notFollowed")}`;
 }

@@ -72,7 +72,11 @@ function SearchPanel({ office }: { office: LiveOffice }) {
   const { t } = locale;
   const problems = useProblems();
   const [text, setText] = useState("");
+  // This is undefined until the user chooses, which allows a preselection. `NO_SELECTION` rules
+  // that out.
   const [selectedIndex, setSelectedIndex] = useState<number | undefined>(undefined);
+  // `complete` fetches suggestions while the user types. A typed command becomes an `offer`, a
+  // button that carries it out with `accept`.
   const { answer, suggestions, link, offer, ask, complete, accept } = useQuestions(locale);
   const input = useRef<HTMLInputElement>(null);
   const read = useRead<DeviceDocument[]>("/v1/devices");
@@ -95,8 +99,8 @@ function SearchPanel({ office }: { office: LiveOffice }) {
   const onEnter = () => {
     if (results[activeIndex] !== undefined) return open(results[activeIndex]);
 
-    // Try the text as a question before opening a similar result. For example, "help" is a
-    // question, although it could also be a misspelling of "hall".
+    // Try the text as a question, and only open a similar result if the Pi doesn't understand it.
+    // For example, "help" is a question, although it could also be a misspelling of "hall".
     const [similar] = results;
     if (!isEmpty) void ask(text, similar && (() => open(similar)));
   };

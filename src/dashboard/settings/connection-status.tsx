@@ -40,6 +40,7 @@ function StatusLine({ name, connections = [] }: IntegrationDocument) {
   const { error, diagnosis } = connections[0] ?? {};
   if (!error) return <p class="muted">{t("connection.connecting", { name })}</p>;
 
+  // `error` is in English. `diagnosis` has the codes from which it can be translated.
   const reason = diagnosisIn(language, withCodes(error, diagnosis));
   return <p class="tone-warning">{t("connection.failed", { name, reason })}</p>;
 }

@@ -14,7 +14,8 @@ import type { Locale } from "../texts/locale.ts";
 /**
  * Describes how the office's settings are merged, and how they appear in a conflict.
  *
- * @param versions The settings in which to look up the type of a destination.
+ * The fields of a notification destination depend on its type, such as "webhook". That type is
+ * looked up in the first of the `versions` of the settings that contains the destination.
  */
 export function settingFields(
   schema: FormSchema,
@@ -36,6 +37,7 @@ export function settingFields(
   };
 
   return {
+    // A rule is treated as one value, instead of being merged field by field.
     isAtomic: isRule,
     defaultAt: (path) => schemaAt(path).default,
     labelOf(path) {

@@ -30,10 +30,10 @@ const COMMON_SECTIONS = [
 ];
 
 /** The sections for systems that the Pis stay connected to. */
-const CONNECTED = ["mqtt", "chat", "influx", "heartbeat"];
+const CONNECTION_SECTIONS = ["mqtt", "chat", "influx", "heartbeat"];
 
 interface Props {
-  /** One of `SETTINGS_SECTIONS`. */
+  /** The section's key, such as `week` or `access.visitors`. */
   readonly section: string;
   /** Whether the user followed a link to this section. */
   readonly isWanted: boolean;
@@ -63,7 +63,8 @@ export function Section({ section, isWanted, schema: rootSchema, values, change 
   const { title, help } = texts.field(section, groupSchema.description);
   const schema = { ...groupSchema, properties: Object.fromEntries(sectionFields) };
   const isAdministrator = may(useUser(), "administer");
-  const hasStatus = isAdministrator && CONNECTED.includes(section) && Object.keys(value).length > 0;
+  const hasStatus =
+    isAdministrator && CONNECTION_SECTIONS.includes(section) && Object.keys(value).length > 0;
   return (
     <details class="panel" open={isOpen.current}>
       <summary>

@@ -119,6 +119,8 @@ function Sections({ page, part, settings }: PageProps & { readonly part: string 
   const status = <ReadStatus read={read} what="settings" />;
   if (loaded === undefined) return status;
 
+  // The Pi only sends the integrations' settings to administrators. For everyone else,
+  // `is_complete` is false, and those sections are hidden.
   const readable = SETTINGS_SECTIONS[page].filter(
     (section) => loaded.stored.is_complete || !isIntegrationSetting(section),
   );
@@ -153,8 +155,8 @@ function SaveBar({ page, settings }: PageProps) {
   const locale = useLocale();
   const { hasDraft, message, changedPages, wrongPages } = settings;
 
-  // Skip the Access page. Alerts about administrators and tokens link to it, but they aren't caused
-  // by a setting.
+  // Each type of problem can name the settings page that fixes it. Skip the Access page, because
+  // the alerts about administrators and tokens that link to it aren't caused by a setting.
   const problems = useProblems().all.filter(
     ({ type }) => page !== "access" && rulesOf(type).settingsPage === page,
   );

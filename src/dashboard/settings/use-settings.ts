@@ -1,5 +1,9 @@
 // Loads, edits and saves the office's settings, on behalf of all settings pages.
 //
+// Unsaved edits are kept in a draft that these pages share. Its `base` holds the settings from when
+// the editing began, and its `values` the edited ones. `mistakes` holds the Pi's validation errors,
+// by setting.
+//
 // Only administrators can read the settings of integrations. For everyone else, the Pi leaves them
 // out and sets `is_complete` to false.
 
@@ -53,7 +57,7 @@ export function useSettings(texts: SettingsTexts, office: LiveOffice) {
   const values = { ...Object.fromEntries(newlyReadable), ...(draft?.values ?? stored) };
   const changes = draft && patchBetween(draft.base, draft.values);
 
-  const report = async (result: WriteResult, success: Message) => {
+  const showResult = async (result: WriteResult, success: Message) => {
     if (result.ok) {
       await storedRead.reload();
       setMistakes(new Map());
@@ -70,7 +74,7 @@ export function useSettings(texts: SettingsTexts, office: LiveOffice) {
   };
 
   const save = async (patch: Values, successText: string) =>
-    report(await send("PATCH", PATH, patch), { text: successText });
+    showResult(await send("PATCH", PATH, patch), { text: successText });
 
   /** Resolves to whether the change was saved. */
   const saveChange = async ({ base, values: edited }: SettingsChange, successText: string) => {
@@ -79,8 +83,11 @@ export function useSettings(texts: SettingsTexts, office: LiveOffice) {
     const result = await saveEdit<SettingsDocument>(PATH, {
       base,
       edited,
+      // `saveEdit` fetches the latest settings, and passes them to this function before it merges
+      // the edits.
       valuesOf: (latest) => {
-        // If the session has expired, the integrations are hidden rather than deleted.
+        // If the session has expired, the integrations are missing from `latest`. Take them from
+        // `base`, so that they don't look as if someone had deleted them.
         const hidden = Object.entries(base).filter(
           ([name]) => !latest.is_complete && isIntegrationSetting(name),
         );
@@ -91,7 +98,7 @@ export function useSettings(texts: SettingsTexts, office: LiveOffice) {
     });
 
     const undo = result.ok && { undo: { base: result.document.values, values: replaced } };
-    await report(result, { text: successText, ...undo });
+    await showResult(result, { text: successText, ...undo });
     return result.ok;
   };
 

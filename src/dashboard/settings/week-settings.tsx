@@ -25,6 +25,7 @@ export function WeekSettings({ schema, values, change }: Props) {
   const defaultHours = (day: string) => schema.properties?.[day]?.default;
   const days = Object.fromEntries(WEEKDAYS.map((day) => [day, values[day] ?? defaultHours(day)]));
   const changeDays = (hours: WrittenHours) => {
+    // Only store the days that the user changed, so that the others keep following their defaults.
     const changed = Object.entries(hours).filter(([day, text]) => text !== days[day]);
     change({ ...values, ...Object.fromEntries(changed) });
   };

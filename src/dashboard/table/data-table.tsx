@@ -28,7 +28,10 @@ interface DataTableProps<Row> extends RowsProps<Row> {
   /** The label of the search field, such as "Filter rooms". */
   readonly searchLabel: string;
   readonly filters?: readonly RowFilter<Row>[];
-  /** The options of the `show` filter, if `FilterCounts` controls it instead of the toolbar. */
+  /**
+   * The options of a filter that the page renders itself with `FilterCounts`, outside the toolbar.
+   * The table applies the option that the URL parameter `show` names.
+   */
   readonly counted?: RowFilter<Row>["options"] | undefined;
   /** The initial order, such as `name` or `-time`. By default, `rows` keep their order. */
   readonly defaultSort?: string;
@@ -82,6 +85,8 @@ export function DataTable<Row>(props: DataTableProps<Row>) {
   // `choice` identifies the current search, order and filters. When it changes, the rows are
   // rearranged, and the effect of "Show more" is reset.
   const choice = JSON.stringify([typed, sort, chosenOptions.map((option) => option?.value)]);
+  // While someone points at the table, its rows stay in place, so that a live update can't move
+  // another row under the pointer just before a click.
   const { rows, handlers } = useSteadyRows({ all: allRows, wanted, choice, keyOf });
   const [rowLimit, setRowLimit] = useState({ choice, count: ROWS_PER_STEP });
   const count = rowLimit.choice === choice ? rowLimit.count : ROWS_PER_STEP;

@@ -22,11 +22,11 @@ interface Rows<Row> {
 /** Returns the rows to show, and the event handlers for the element that contains them. */
 export function useSteadyRows<Row>({ all, wanted, choice, keyOf }: Rows<Row>) {
   const [pointer, setPointer] = useState<Pointer>("outside");
-  const [hasFocus, setFocus] = useState(false);
+  const [usesKeyboard, setUsesKeyboard] = useState(false);
   const last = useRef({ choice, rows: wanted });
 
   let rows = wanted;
-  const isInUse = pointer !== "outside" || hasFocus;
+  const isInUse = pointer !== "outside" || usesKeyboard;
   if (isInUse && last.current.choice === choice) {
     // Keep the previous order with each row's latest data, and add new rows at the end.
     const current = new Map(all.map((row) => [keyOf(row), row]));
@@ -50,8 +50,8 @@ export function useSteadyRows<Row>({ all, wanted, choice, keyOf }: Rows<Row>) {
       const button = target instanceof Element ? target.closest("button") : null;
       if (pointer === "inside" && button && !button.closest("thead")) setPointer("clicked");
     },
-    onKeyUp: () => setFocus(true),
-    onFocusOut: () => setFocus(false),
+    onKeyUp: () => setUsesKeyboard(true),
+    onFocusOut: () => setUsesKeyboard(false),
   };
   return { rows, handlers };
 }

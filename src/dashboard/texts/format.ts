@@ -1,4 +1,7 @@
 // Formats numbers, units, times and the names of rooms for display.
+//
+// A date named `local` comes from `inOffice`, which shifts it so that its UTC fields show the
+// office's clock. The current time comes from the Pi (`nodeNowMs`), rather than from the browser.
 
 import type { TFunction } from "i18next";
 import { fromCelsius, toCelsius } from "#base/language/degrees";
@@ -80,8 +83,8 @@ export function createFormat(
     /** Returns when a day such as "2026-12-21" ends in the office, in ms since 1970. */
     endOfDay: (isoDay: string) => {
       const localMs = Date.parse(isoDay) + DAY_MS;
-      // Look up the offset twice, because the first result is wrong if the clocks change in
-      // between.
+      // The UTC offset depends on the moment that we are looking for. The inner lookup estimates
+      // that moment, and the outer one corrects it if summer time begins or ends nearby.
       return localMs - offsetMs(localMs - offsetMs(localMs));
     },
     /** A duration that someone has chosen, such as "90 min". */
@@ -165,6 +168,7 @@ function zonedFormat(timeZone: string | undefined): Intl.DateTimeFormat {
  */
 export const compareNames = new Intl.Collator(undefined, { numeric: true }).compare;
 
+// `rememberRoomNames` and `translateRooms` fill these in, so that `roomName` only needs a key.
 const knownRooms = new Map<string, RoomDocument>();
 let demoTexts: Readonly<Record<string, string>> = {};
 let floorText = (floor: string) => floor;

@@ -5,6 +5,10 @@ import { useEffect, useState } from "preact/hooks";
 import { LANGUAGE_TAGS, type LanguageCode } from "#base/language/languages";
 import { addCatalogues } from "#base/language/translate";
 
+/**
+ * A loader for each translation file. English and the rule messages are already in the bundle, and
+ * only the Pi uses the alert messages and the answers.
+ */
 const FILES = import.meta.glob<object>(
   [
     "../../locales/*/*.json",
@@ -36,6 +40,8 @@ export async function loadLanguage(language: LanguageCode): Promise<LanguageCode
 
 /** Returns the language to show, which remains the previous one while `wanted` is loading. */
 export function useLanguage(wanted: LanguageCode) {
+  // The language is wrapped in an object, so that each finished load causes a render, even if the
+  // language stays the same.
   const [last, setLast] = useState({ language: outcomes.get(wanted) ?? "en" });
   useEffect(() => {
     void loadLanguage(wanted).then((language) => setLast({ language }));

@@ -29,6 +29,7 @@ export function createLocale(
   zone?: string,
 ): Locale {
   const t = textsIn(settings.language, "common");
+  // This sets the language for `roomName`, which is used without access to the context.
   translateRooms(t);
   return { settings, t, format: createFormat(settings, t, zone), change };
 }

@@ -7,8 +7,9 @@ import { Icon } from "../parts/icon.tsx";
 import { useTexts } from "../texts/locale.ts";
 
 /**
- * Returns the target that is in effect in a room, in °C. Returns undefined if nothing follows a
- * target, or if the thermostat has no setpoint, is saving energy or is protecting against frost.
+ * Returns the target temperature that is in effect in a room, in °C, or undefined if there is none.
+ * - With a thermostat, this is its setpoint, except during energy saving and frost protection.
+ * - Without a thermostat, it is the room's target, provided that a rule uses ("follows") it.
  */
 export function appliedTarget(room: RoomDocument, thermostat?: ThermostatDocument) {
   const target = room.followed_targets.includes("temperature") && room.targets.temperature?.value;

@@ -10,7 +10,7 @@ import { Form } from "../forms/forms.tsx";
 import { Folded, Select } from "../parts/controls.tsx";
 import { useLocale, useTexts } from "../texts/locale.ts";
 
-/** The offsets that the form offers, in each unit. */
+/** The choices for how many degrees standby moves the target towards the eco temperature. */
 const OFFSETS = { C: [0, 0.5, 1, 1.5, 2, 3, 4], F: [0, 1, 2, 3, 4, 6, 8] };
 
 interface Props {

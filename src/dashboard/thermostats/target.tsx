@@ -57,6 +57,8 @@ export function lastTarget({ targets, cleared }: RoomDocument): AnyTargetDocumen
 /** Returns the `undo` property for `Target`, which is undefined unless the change was recent. */
 export function useRecentUndo(target: AnyTargetDocument | undefined): number | null | undefined {
   const { undo, value, visitor, at = "" } = target ?? {};
+  // `useTimedText` checks this every second, and re-renders when it changes. It only handles
+  // strings.
   const isRecent = useTimedText(() => String(nodeNowMs() - Date.parse(at) < UNDO_MS)) === "true";
   if (!isRecent || undo === value || typeof undo === "boolean") return undefined;
 
@@ -92,8 +94,9 @@ export function Target({ room, target, temperature, scheduled, comfort, undo, ac
     const jumpsToComfort =
       comfort !== undefined && startC === scheduled && (comfort - startC) * steps > 0;
 
-    // A visitor's presses stop at the limits for visitors. Only a further press, after that limit
-    // has been saved, goes beyond it and asks them to sign in.
+    // A visitor's presses stop at the limits for visitors, such as 28 °C. Only a further press,
+    // after 28 °C has been saved, goes beyond it and asks them to sign in. Other users get the
+    // empty range from 0 to 0, so that only the general limits apply to them.
     const saved = stored ?? scheduled ?? startC;
     const [visitorMin = 0, visitorMax = 0] =
       (user?.you.kind === "visitor" && VISITOR_TARGETS.temperature) || [];

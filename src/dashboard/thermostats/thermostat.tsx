@@ -1,5 +1,9 @@
 // The thermostat panel on a room's page. It shows the mode and the target, explains what the
 // thermostat is doing, and says what will happen next.
+//
+// A thermostat's `target` is the temperature that someone has set for today, or else its comfort
+// temperature. Its schedule switches to the `eco` temperature outside working hours. In "standby",
+// it moves part of the way towards `eco`, because the room is unused during working hours.
 
 import "./thermostat.css";
 import { useRef, useState } from "preact/hooks";
@@ -38,19 +42,23 @@ export function Thermostat({ office, room, thermostat }: Props) {
   const temperature = reading === undefined || reading.stale ? null : Number(reading.value);
 
   const user = useUser();
-  const isAllowed = may(user, "use", key);
+  // The right "use" allows changes for today. "switch" also allows changing the mode and the
+  // comfort temperature.
+  const mayAdjust = may(user, "use", key);
   const mayConfigure = may(user, "switch", key);
 
+  // This is the target that someone last set or cleared, and never the comfort temperature.
   const latestTarget = lastTarget(room);
   const todaysTarget = typeof latestTarget?.value === "number" ? latestTarget.value : null;
   const isTargetUnused = mode === "off" && todaysTarget !== null;
   // Someone has chosen a target, or the comfort or eco preset, for the rest of today.
   const isOffSchedule = todaysTarget !== null || state === "today";
+  // A missing temperature is no fault with a radiator valve, which has its own thermometer.
   const isFault =
     (temperature === null && !thermostat.has_valve) || state === "window" || state === "frost";
   const isEco = preset === "eco" && mode !== "off";
-  const standby = state === "standby" ? thermostat.setpoint : null;
-  const shownTarget = isEco ? eco : (standby ?? target);
+  const standbySetpoint = state === "standby" ? thermostat.setpoint : null;
+  const shownTarget = isEco ? eco : (standbySetpoint ?? target);
 
   const save = async (update: ThermostatUpdate) => {
     const result = await send("PATCH", `/v1/thermostats/${key}`, update);
@@ -75,7 +83,7 @@ export function Thermostat({ office, room, thermostat }: Props) {
         { comfort: todaysTarget ?? target },
       ],
       [
-        (isEco || standby !== null) && !isOffSchedule,
+        (isEco || standbySetpoint !== null) && !isOffSchedule,
         t("comfortToday", { value: format.temperature(target) }),
         { preset: "comfort" },
       ],
@@ -141,9 +149,9 @@ export function Thermostat({ office, room, thermostat }: Props) {
       {isOffSchedule && latestTarget && (
         <TargetActions room={key} target={latestTarget} dial={shownTarget} />
       )}
-      {!isAllowed && <HowToGetPermission to="use" />}
-      {isAllowed && !mayConfigure && mode === "off" && <SignInNote text={t("whoMayTurnOn")} />}
-      {isAllowed && mainAction && (
+      {!mayAdjust && <HowToGetPermission to="use" />}
+      {mayAdjust && !mayConfigure && mode === "off" && <SignInNote text={t("whoMayTurnOn")} />}
+      {mayAdjust && mainAction && (
         <div class="thermostat-actions">
           <button
             type="button"

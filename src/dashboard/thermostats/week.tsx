@@ -48,6 +48,8 @@ export function Week({ room, thermostat }: Props) {
   const hoursByWeekday = hoursOf(hours);
   // Describes the day that is this many days after today.
   const dayAt = (days: number) => {
+    // `now.date` is already the office's date. Count on from it in UTC, where every day has 24
+    // hours.
     const { date, weekday } = localTime("UTC", Date.parse(now.date) + days * DAY_MS);
     const isHoliday = holidays.some((holiday) => covers(holiday, date));
     const text = hours[WEEKDAYS[weekday] ?? "monday"].replace("closed", t("closed"));
@@ -81,6 +83,8 @@ export function Week({ room, thermostat }: Props) {
           // Working hours that run past midnight continue in the next day's row.
           const overnightEnd =
             dayBefore && dayBefore.toMinute < dayBefore.fromMinute ? dayBefore.toMinute : 0;
+          // The CSS draws two bars from these minutes: midnight to `--night`, and `--from` to
+          // `--to`.
           const style = {
             "--night": overnightEnd,
             "--from": from,
@@ -124,6 +128,8 @@ function OwnHours({ thermostat }: { readonly thermostat: ThermostatDocument }) {
   const t = useTexts("week");
   const locale = useLocale();
   const { saveEdit, conflictDialog } = useSaveEdit();
+  // `days` are the edited hours. `base` are the hours when editing began, which lets `saveEdit`
+  // detect that someone else has changed them in the meantime.
   const [draft, setDraft] = useState<{ base: WrittenHours; days: WrittenHours }>();
   const { base = thermostat.hours, days = base } = draft ?? {};
   const path = `/v1/thermostats/${thermostat.room}`;

@@ -13,8 +13,11 @@ import { useLocale, useTexts } from "../texts/locale.ts";
 import { Failure, Restart } from "./pi-update.tsx";
 
 const ROLLOUT_PATH = "/v1/updates/rollout";
-/** Pis in these states need no explanation, so they share a line. */
-const PLAIN_STATES: readonly PiUpdateState[] = [
+/**
+ * The states of Pis that aren't up to date ("current"), but haven't failed either. All Pis in one
+ * of these states are listed on one line, whereas each failed Pi gets its own explanation.
+ */
+const NOT_FAILED_STATES: readonly PiUpdateState[] = [
   "installing",
   "health-check",
   "waiting",
@@ -47,7 +50,7 @@ export function UpdateNews({ office, updates }: Props & { readonly office: LiveO
 }
 
 function hasFailed({ state }: PiUpdateDocument): boolean {
-  return state !== "current" && !PLAIN_STATES.includes(state);
+  return state !== "current" && !NOT_FAILED_STATES.includes(state);
 }
 
 function startRollout(version: string) {
@@ -68,6 +71,10 @@ function Available({ updates: { automatic_from: from }, version }: VersionProps)
   );
 }
 
+/**
+ * Shows an unfinished rollout. If it has stopped, `version` can be one that other Pis have failed
+ * with, instead of `updates.version`. The progress bar is left out in that case.
+ */
 function Rollout({ updates, version }: VersionProps) {
   const t = useTexts("updates");
   const { state, nodes: pis } = updates;
@@ -83,7 +90,7 @@ function Rollout({ updates, version }: VersionProps) {
           {pi.failure !== null && <Failure failure={pi.failure} />}
         </div>
       ))}
-      {PLAIN_STATES.map((plainState) => (
+      {NOT_FAILED_STATES.map((plainState) => (
         <Names
           key={plainState}
           state={plainState}

@@ -22,12 +22,12 @@ interface Props {
 export function UpdateSettings({ office, read }: Props) {
   const updates = read.data;
   const t = useTexts("updates");
-  // Whether any Pi can update itself. It needs a source of releases, and an updater, without which
-  // `boot` is null.
-  const hasSource = updates?.nodes.some(
+  // To update itself, a Pi needs a source of releases and the update service. Its `boot` field is
+  // null if it lacks that service.
+  const canAnyPiUpdate = updates?.nodes.some(
     ({ state, boot }) => state !== "no-source" && boot !== null,
   );
-  const needsCommand = !hasSource || updates?.nodes.some(({ state }) => state === "no-source");
+  const needsCommand = !canAnyPiUpdate || updates?.nodes.some(({ state }) => state === "no-source");
   const hasNoPendingUpdate = updates?.available === null && updates.state === "idle";
   return (
     <section class="panel updates" aria-labelledby="updates-title">
@@ -36,9 +36,9 @@ export function UpdateSettings({ office, read }: Props) {
         <HelpLink topic="updates" />
       </div>
       <ReadStatus read={read} what="updates" />
-      {updates && !hasSource && <p>{t("noReleases")}</p>}
-      {hasSource && hasNoPendingUpdate && <p>{t("noneKnown")}</p>}
-      {updates && hasSource && <Automatic isOn={updates.automatic} refresh={read.reload} />}
+      {updates && !canAnyPiUpdate && <p>{t("noReleases")}</p>}
+      {canAnyPiUpdate && hasNoPendingUpdate && <p>{t("noneKnown")}</p>}
+      {updates && canAnyPiUpdate && <Automatic isOn={updates.automatic} refresh={read.reload} />}
       {updates && needsCommand && (
         <Folded title={t("byLine")}>
           <p>{t("byLineHelp")}</p>

@@ -22,7 +22,10 @@ const TEAMS = {
   Research: ["Arjun", "Zoe"],
 };
 
-/** These rooms are staffed around the clock, so their problems show at any hour. */
+/**
+ * These rooms are staffed around the clock, so that the demo has occupied rooms with problems at
+ * any hour. `from` is the hour at which a shift begins.
+ */
 const SHIFTS = [
   { from: 0, "Security desk": ["Viktor"], "Support centre": ["Leila", "Sam"] },
   { from: 8, "Security desk": ["Grace"], "Support centre": ["Emil", "Tara"] },

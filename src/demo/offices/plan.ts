@@ -11,7 +11,8 @@ export interface ActuatorPlan {
   readonly id: string;
   readonly kind: ActuatorKind;
   /**
-   * If set, the device is a simulated switch of this name. Otherwise a real driver talks to a fake.
+   * If set, the device uses the platform `simulated_switch`, and has this name. Otherwise, it uses
+   * a real driver, which talks to a fake device.
    */
   readonly switchName?: string;
   /** The comfort temperature of the room's thermostat, in °C. */
@@ -26,6 +27,7 @@ export interface RoomPlan {
   /** How many °C warmer this room is than an ordinary room, without heating or cooling. */
   readonly warmth: number;
   readonly co2PerPersonPpm: number;
+  /** The kinds of readings that the room's sensors report. "count" is the number of people. */
   readonly kinds: readonly (SimulatedKind | "count" | "energy")[];
   /** The room's floor, and its centre as shares of the floor picture's width and height. */
   readonly place?: { readonly floor: string; readonly x: number; readonly y: number };

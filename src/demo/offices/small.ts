@@ -1,4 +1,7 @@
 // The default demo office, which has five rooms and five people.
+//
+// A room's `warmth` is how many °C warmer it is than an average room, and its `place` is its
+// position on the floor plan. `plan.ts` describes the other fields.
 
 import { SECOND_MS } from "#base/time/time";
 import { MEETINGS, PEOPLE } from "../habits.ts";
@@ -19,6 +22,7 @@ export const SMALL_OFFICE: OfficePlan = {
   hosts: [],
   readingMs: 5 * SECOND_MS,
   ecoDegC: 16,
+  // The simulated history begins on the first day of the previous month.
   pastFrom: (start) => new Date(start.getFullYear(), start.getMonth() - 1),
   rooms: [
     {

@@ -1,5 +1,5 @@
-// Plays a recording on the demo's Pis. Readings up to the present are imported as history, and
-// later ones are sent live when their time comes.
+// Plays a recording, which is a real office's readings from CSV files, on the demo's Pis. Readings
+// up to the present are imported as history, and later ones are sent live when their time comes.
 //
 // A track holds the readings of one kind from one sensor.
 
@@ -26,6 +26,7 @@ export function recordedPlaces({ tracks }: Recording, count: number) {
   const stems: string[] = [];
   return Array.from({ length: count }, (_, index) => {
     const room = rooms[index % rooms.length] ?? "";
+    // Two Pis in the lab are called `lab-pi` and `lab-2-pi`.
     const stem = numberedId(room, stems);
     stems.push(stem);
     return { name: `${stem}-pi`, rooms: [room] };
@@ -70,6 +71,7 @@ export async function playRecording(
   ended: AbortSignal,
 ): Promise<void> {
   const begun = pis.map(async (pi, index) => {
+    // Some kinds only exist in the history, and can't be sent as live readings.
     const tracks = tracksOn(pi, pis, recording).filter(({ kind }) => !isHistoryKind(kind));
     await pi.plugIn();
     if (index === 0) await addAdministrator(pi);
@@ -88,6 +90,7 @@ function tracksOn(pi: DemoPi, pis: readonly DemoPi[], { tracks }: Recording): re
   return rooms.filter((_, index) => pis[index % pis.length] === pi).flat();
 }
 
+/** Adds the tracks' rooms and sensors. A "push" sensor receives its readings through the API. */
 async function addSensors(pi: PiProcess, tracks: readonly Track[]): Promise<void> {
   const sensors = [...new Set(tracks.map(({ sensor }) => sensor))];
   const push = { platform: "push", node: pi.id, update_interval: `${READING_MS / SECOND_MS}s` };

@@ -14,7 +14,9 @@ const PROGRESS_MS = 2 * SECOND_MS;
 
 export interface Recording {
   readonly document: RecordingDocument;
-  /** The recorded readings, already shifted to the present. */
+  /**
+   * The recorded readings, with one track for each sensor and kind, already shifted to the present.
+   */
   readonly tracks: readonly Track[];
 }
 
@@ -66,6 +68,7 @@ async function readSeries(
 
   const explanations = files.map(({ explanation }) => explanation);
   explain(explanations);
+  // Throw if one of the user's corrections matches no column, so that a typo is noticed.
   checkAllApply(corrections, explanations);
   return files.flatMap(({ series }) => series);
 }

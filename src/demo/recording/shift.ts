@@ -1,5 +1,6 @@
 // Moves a recording to the present, so that the demo can play it as if it were happening now. It is
-// moved by whole days, so that every reading keeps its time of day.
+// moved by whole days, so that every reading keeps its time of day. A recording consists of tracks,
+// each of which holds one sensor's readings of one kind, oldest first.
 
 import { combineTimes } from "#base/readings/files/series";
 import { DAY_MS, HOUR_MS, type Millis } from "#base/time/time";
@@ -16,7 +17,10 @@ export function spanOfTracks(tracks: readonly Track[]): { fromMs: Millis; toMs: 
 /**
  * Returns the number of days by which to move a recording. It looks for the last recorded day that
  * has readings at the current time of day and an hour later, and makes that day today. The demo
- * then has both history and live readings. If there is no such day, the recording ends around now.
+ * then has both history and live readings.
+ *
+ * Failing that, a day with a reading at the current time will do. If there is none either, the
+ * recording is moved so that it ends within the last 24 hours.
  */
 export function daysToShift(tracks: readonly Track[], nowMs: Millis): number {
   const { fromMs, toMs } = spanOfTracks(tracks);
@@ -36,9 +40,9 @@ export function daysToShift(tracks: readonly Track[], nowMs: Millis): number {
 
   // Prefer a shift by whole weeks, because the report distinguishes working days from weekends.
   // Only do so if it still leaves a week of history.
-  const sameWeekday = Math.ceil(days / WEEK_DAYS) * WEEK_DAYS;
-  const hasPast = daysLater(fromMs, sameWeekday + WEEK_DAYS) <= nowMs;
-  return hasPast && lastsAnotherHour(sameWeekday) ? sameWeekday : days;
+  const wholeWeeksShift = Math.ceil(days / WEEK_DAYS) * WEEK_DAYS;
+  const leavesWeekOfHistory = daysLater(fromMs, wholeWeeksShift + WEEK_DAYS) <= nowMs;
+  return leavesWeekOfHistory && lastsAnotherHour(wholeWeeksShift) ? wholeWeeksShift : days;
 }
 
 /** Moves a track by whole days. Each reading keeps its local time of day. */

@@ -1,4 +1,5 @@
-// Organises the readings of a recording into tracks, one for each sensor and kind of reading.
+// The demo can play back a recording, which consists of files of past readings. This file organises
+// those readings into tracks, one for each sensor and kind of reading.
 
 import { groupBy } from "#base/group-by";
 import type { TimedValues } from "#base/readings/files/points";
@@ -52,7 +53,10 @@ export function numberedId(name: string, takenIds: readonly string[]): string {
   return id;
 }
 
-/** Returns a track's value at a time, or undefined wherever a chart would show a gap. */
+/**
+ * Returns a track's last value at a time. Returns undefined before the first reading, or if the
+ * last one is stale by then, which takes about two intervals.
+ */
 export function valueAt({ times, values, intervalMs }: Track, atMs: Millis): number | undefined {
   const last = times.findLastIndex((timeMs) => timeMs <= atMs);
   return atMs < (times[last] ?? 0) + freshMs(intervalMs) ? values[last] : undefined;

@@ -32,7 +32,10 @@ const VERDICTS = new Map<string, FirewallRule["action"]>([
 /** Loading one of these modules with `-m` adds no condition. Only the module's options do. */
 const PLAIN_MODULES = ["tcp", "udp", "multiport", "conntrack", "state", "comment"];
 
-/** Whether these rules certainly drop or reject the packet. */
+/**
+ * Whether these rules certainly drop or reject the packet, which is the first of a new connection.
+ * Conditions that we can't evaluate count as "maybe".
+ */
 export function iptablesDrops(saved: string, packet: Packet): boolean {
   const chains = new Map<string, FirewallRule[]>();
   for (const [, chain = "", text = ""] of saved.matchAll(/^-A (\S+)(.*)$/gm)) {

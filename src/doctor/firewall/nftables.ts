@@ -54,8 +54,9 @@ interface PacketInTable {
 const UNCONDITIONAL = ["counter", "log", "accept", "drop", "reject", "return", "jump", "goto"];
 
 /**
- * Returns the input chain that is certain to drop or reject the packet. Returns undefined if there
- * is none, or if the text isn't a valid ruleset.
+ * Returns the input chain that is certain to drop or reject the packet, which is the first of a new
+ * IPv4 connection. Conditions that we can't evaluate count as "maybe". Returns undefined if there
+ * is no such chain, or if the text isn't a valid ruleset.
  */
 export function droppingChain(json: string, packet: Packet): NftChain | undefined {
   const ruleset = v.safeParse(rulesetSchema, parseJson(json));
@@ -122,8 +123,8 @@ function actionOf(statement: Statement): FirewallRule["action"] {
 
 function matchExpression(expression: unknown, context: PacketInTable): Match {
   const { op, left, right } = Object(expression);
-  // The left side can have a bit mask, as in `tcp flags & (syn | ack)`. Without a mask, the
-  // default leaves our packet's only flag as it is.
+  // The left side can have a bit mask, as in `tcp flags & (syn | ack)`. Our packet only has SYN
+  // set, so having no mask is the same as having the mask "syn".
   const [operand = left, mask = "syn"] = Object(left)["&"] ?? [];
   const hasMask = operand !== left;
   const field = fieldOf(operand);
@@ -140,7 +141,8 @@ function matchExpression(expression: unknown, context: PacketInTable): Match {
       return hasMask ? "maybe" : matchValue(field, value, context.packet);
     }),
   );
-  // Without a mask or `in`, a list of flags means all of them together.
+  // Except with `in`, a list of flags means all of them together. We have treated them as
+  // alternatives, so we can't be sure.
   if (field === "tcp flags" && op !== "in" && Array.isArray(right)) return "maybe";
   return op === "!=" ? not(match) : match;
 }

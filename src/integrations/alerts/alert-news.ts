@@ -1,12 +1,14 @@
-// Decides when one destination is notified about the alerts of one severity. It gets one message
-// when a problem has lasted long enough, and an all-clear when the problem is resolved.
+// Decides when one destination, such as a Slack channel, is notified about the alerts of one
+// severity. It gets one message when a problem has lasted long enough, and an all-clear when the
+// problem is resolved.
 //
-// Every Pi keeps track of how long the alerts have lasted, so that any Pi can take over, but only
-// the announcer sends messages. A topic is the ID of a problem, or of the cause under which the
-// problem is announced.
-//
-// "News" lists the topics that have begun or ended, and usually has a message about them. A problem
-// is "unsteady" if it comes and goes without ever staying for long.
+// One Pi, the "announcer", sends the messages, and the others are on standby. Every Pi calls
+// `watch` to track how long the alerts have lasted, so that any Pi can take over. The announcer
+// then calls `next` to find out what to send.
+// - A "topic" is the ID of a problem, or of the cause under which the problem is announced.
+// - `announced` is the stored record of the topics that have been sent and haven't ended yet.
+// - "News" lists the topics that have begun or ended, and usually has a message about them.
+// - A problem is "unsteady" if it comes and goes without ever staying for long.
 
 import { groupBy } from "#base/group-by";
 import { isOfType } from "#base/problems/fault";
@@ -38,7 +40,10 @@ const ALL_CLEAR_DELAY_MS = 90 * SECOND_MS;
 const FAILOVER_MS = 30 * SECOND_MS;
 /** Each time a problem returns within a day, the delay of its all-clear grows by this factor. */
 const FLAPPING_FACTOR = 5;
-/** A critical alert that returns after this long is always sent again. */
+/**
+ * Caps the all-clear's delay for a critical alert, so that one that returns after this long is
+ * always sent again.
+ */
 const CRITICAL_ALL_CLEAR_DELAY_MS_MAX = 5 * MINUTE_MS;
 
 /** Lists the current alerts. A Pi on standby skips the checks for problems in rooms. */
@@ -54,7 +59,9 @@ interface PastTopic {
 }
 
 export class AlertNews implements NewsSource {
+  /** Tracks how long each problem has been present, and so when it is due to be announced. */
   private readonly episodes = new Episodes();
+  /** Tracks how long each announced problem has been gone. */
   private readonly absenceTimes = new Conditions();
   private readonly text: AlertText;
   /** The topics that were announced during the last day. */
@@ -107,8 +114,8 @@ export class AlertNews implements NewsSource {
   }
 
   next(announced: readonly string[], nowMs: Millis): News | undefined {
-    // An old message must not hide a new, lasting failure. Removing the topic from the record,
-    // without an all-clear, causes it to be announced again.
+    // A problem can recover and then fail for good while its all-clear is still being delayed.
+    // Ending its topic without a message takes it off the record, so that it is announced again.
     const relapsed = [...this.recovered.keys()].filter((topic) => this.episodes.hasLasted(topic));
     if (relapsed.length > 0) return { begun: [], ended: relapsed };
 
@@ -121,8 +128,9 @@ export class AlertNews implements NewsSource {
       dueMs: Math.min(...group.map(({ dueMs }) => dueMs)),
     }));
 
-    // An info alert is a suggestion for the people in one room, so it gets a message of its own.
+    // The record has a limited size, so the topics that don't fit into it must wait.
     const due = selectTopicsThatFit(announced, gatherDueTopics(times, nowMs));
+    // An info alert is a suggestion for the people in one room, so it gets a message of its own.
     const begun = this.severity === "info" ? due.slice(0, 1) : due;
     if (begun.length === 0) return allClear;
 
@@ -207,7 +215,9 @@ export class AlertNews implements NewsSource {
   private noteRecoveries(announced: readonly string[], nowMs: Millis): void {
     const { recovered, episodes } = this;
     for (const [topic, sinceMs] of this.goneSince) {
-      // Treat a series of long failures as one, or a loose cable would flood the destination.
+      // A problem that was steady must be gone for much longer (`UNSTEADY_MS`) to count as
+      // recovered. That treats a series of long failures as one, or a loose cable would flood the
+      // destination.
       const neededMs = episodes.isUnsteady(topic) ? FAILOVER_MS : UNSTEADY_MS;
       if (nowMs - sinceMs >= neededMs) recovered.set(topic, nowMs);
     }
@@ -250,6 +260,8 @@ export class AlertNews implements NewsSource {
     const ended = new Map<string, EndedProblem>();
     for (const topic of missing) {
       const { kind, id, type } = partsOfProblemId(topic);
+      // There is no state if the problem's subject, such as a device, has been removed. If it
+      // exists, a missing alert only counts if this Pi would know about the problem.
       const state = alerts.subject(kind, id);
       if (state !== undefined && !state.canTell(type)) continue;
 

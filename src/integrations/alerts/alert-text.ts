@@ -1,5 +1,7 @@
-// Writes the text of alert notifications and all-clears, in the office's language and temperature
-// unit.
+// Writes the text of alert notifications, and of the all-clears that follow when a problem ends. It
+// uses the office's language and temperature unit.
+//
+// A problem's "subject" is the thing that has the problem, such as a Pi, a device or a room.
 
 import type { TFunction } from "i18next";
 import { groupBy } from "#base/group-by";
@@ -16,7 +18,7 @@ import { labelOf } from "#office/rooms/identity/namesakes";
 import type { IntegrationContext } from "../context.ts";
 import { sanitiseLine } from "../notifier.ts";
 
-const NAMES_MAX = 6;
+const NAMES_PER_LINE_MAX = 6;
 const LINES_MAX = 10;
 
 type Phrase = keyof Catalogues["alert-messages"];
@@ -25,7 +27,7 @@ type Phrase = keyof Catalogues["alert-messages"];
  * The all-clear phrase for each type of problem. Any other problem of a device uses "working", and
  * the remaining problems quote their title.
  */
-const SOLVED = new Map<string, Phrase>([
+const ALL_CLEAR_PHRASES = new Map<string, Phrase>([
   ["pi-offline", "contact"],
   ["pi-stopped", "contact"],
   ["host-missing", "network"],
@@ -82,14 +84,16 @@ export class AlertText {
   private describeResolution({ type, subject, text, figures, isRemoved }: EndedProblem): string {
     const { t, language } = this;
 
-    // `figures.say` is the rule's own message.
+    // `figures` holds a problem's details. For a rule, `say` is its message, such as "Open a
+    // window."
     if (type === "rule" && figures.say !== undefined) {
       return t(isRemoved ? "unwatched" : "over", { title: withoutFullStop(String(figures.say)) });
     }
     if (isRemoved || subject === undefined) return t("removed");
     if (type === "rule") return t("cleared");
 
-    const phrase = SOLVED.get(type) ?? (subject.kind === "device" ? "working" : undefined);
+    const phrase =
+      ALL_CLEAR_PHRASES.get(type) ?? (subject.kind === "device" ? "working" : undefined);
     if (phrase !== undefined) return t(phrase);
     return t("over", { title: problemTitle({ type, subject, text, figures }, language) });
   }
@@ -111,7 +115,9 @@ export class AlertText {
     const lines = [...groupBy(items, ({ text }) => text)].map(([text, group]) => {
       const [floor, ...others] = new Set(group.map(({ room }) => rooms.get(room)?.floor));
       const isOneFloor = floor && others.length === 0 && group.length > 1;
-      const names = this.truncate([...new Set(group.map(nameSubject))], NAMES_MAX).join(", ");
+      const names = this.truncate([...new Set(group.map(nameSubject))], NAMES_PER_LINE_MAX).join(
+        ", ",
+      );
       return sanitiseLine(t(isOneFloor ? "lineOnFloor" : "line", { names, floor, text }));
     });
 

@@ -1,11 +1,12 @@
-// Tracks how long each problem has lasted, to decide when it is due to be announced.
+// Tracks how long each problem has lasted, to decide when to announce it in a notification.
 //
 // A run is a period in which a problem is present without a break, and an episode is a series of
 // runs. Short runs add up, so a Pi with a weak power supply is announced even though it is never
-// offline for long. A problem that is only the effect of another problem is announced together with
-// that cause.
+// offline for long.
 //
-// If no other problem has caused a problem, its `cause` is its own ID.
+// A problem's `cause` is the ID of the problem that has caused it, or its own ID if there is none.
+// An effect, such as the stale reading of an offline Pi, is announced together with its cause. A
+// problem that is announced by itself is called independent.
 
 import { type Problem, partsOfProblemId } from "#base/problems/problem";
 import { LASTING_MS, rulesOf } from "#base/problems/problem-types";
@@ -51,7 +52,8 @@ export class Episodes {
    * announced are left out.
    */
   update(problems: readonly Problem[], nowMs: Millis): readonly TimedProblem[] {
-    // Forget the episodes that have ended.
+    // Forget the episodes that have ended. Those with only short runs are remembered for longer, so
+    // that further runs can add to them.
     for (const [id, { seenMs, hasLasted }] of this.episodes) {
       if (nowMs - seenMs > (hasLasted ? GAP_MS : UNSTEADY_MS)) this.episodes.delete(id);
     }
@@ -66,7 +68,8 @@ export class Episodes {
         episode.startedIndependently || episode.withoutCauseMs >= INDEPENDENT_MS;
       const topic = isIndependent ? problem.id : problem.cause;
 
-      // An effect can briefly outlast its cause, so wait before announcing it separately.
+      // When a Pi comes back, its readings stay stale for a moment, and then seem to have no cause.
+      // So a problem without a cause also waits until it has become independent.
       const mayBeLingeringEffect = topic === problem.id && !isIndependent;
       const remainingMs = announceAfterMs - episode.totalMs;
       const waitMs = mayBeLingeringEffect

@@ -1,10 +1,13 @@
 // Repeats a critical alert every four hours, until it is resolved or silenced.
 //
-// Next to the alert's ID, the destination's record has a mark with the time of the next reminder.
-// The record is replicated, so a restart or a failover neither repeats nor postpones a reminder.
+// Each notification destination has a replicated record with a list of strings ("topics"), which
+// holds the IDs of the alerts that it was told about. The methods below get that list as
+// `announced`. `News` is a message to send, with the topics to add to the list (`begun`) and to
+// remove from it (`ended`).
 //
-// A mark has the form `reminder/HASH_OF_ALERT_ID/DUE_TIME`, and is stored in the list of announced
-// topics. News adds the topics in `begun` to that list, and removes those in `ended`.
+// For each alert, this file adds a "mark" to the list: `reminder/HASH_OF_ALERT_ID/DUE_TIME`. When
+// that time has passed, it sends a reminder and replaces the mark. Because the list is replicated,
+// a restart or a failover neither repeats nor postpones a reminder.
 
 import { hashOf } from "#base/text/room-name";
 import { HOUR_MS, type Millis } from "#base/time/time";
@@ -26,6 +29,7 @@ export function isReminderMark(topic: string): boolean {
   return topic.startsWith(MARK_PREFIX);
 }
 
+/** Wraps the source of the ordinary alert messages, which never sees the marks. */
 export class Reminders implements NewsSource {
   constructor(
     private readonly context: IntegrationContext,
@@ -40,10 +44,12 @@ export class Reminders implements NewsSource {
     const news = this.news.next(withoutMarks(announced), nowMs);
     if (news === undefined) return this.remind(announced);
 
+    // Give each newly announced alert its first mark, and remove the marks of the alerts that have
+    // ended.
     const begun = this.news.listSendable().filter(({ id }) => news.begun.includes(id));
     return {
       ...news,
-      begun: [...news.begun, ...begun.map((alert) => this.markOf(alert, announced))],
+      begun: [...news.begun, ...begun.map((alert) => this.upToDateMark(alert, announced))],
       ended: [...news.ended, ...news.ended.flatMap((id) => findMarks(announced, id))],
     };
   }
@@ -57,14 +63,14 @@ export class Reminders implements NewsSource {
       .listSendable()
       .filter(
         (alert) =>
-          announced.includes(alert.id) && !announced.includes(this.markOf(alert, announced)),
+          announced.includes(alert.id) && !announced.includes(this.upToDateMark(alert, announced)),
       );
     if (due.length === 0) return undefined;
 
     // A reminder whose mark doesn't fit into the record would be sent again and again.
     const ended = due.flatMap(({ id }) => findMarks(announced, id));
     const remainingTopics = announced.filter((topic) => !ended.includes(topic));
-    const marks = due.map((alert) => this.markOf(alert, announced));
+    const marks = due.map((alert) => this.upToDateMark(alert, announced));
     const begun = selectTopicsThatFit(remainingTopics, marks);
     if (begun.length === 0) return undefined;
 
@@ -77,10 +83,11 @@ export class Reminders implements NewsSource {
   }
 
   /**
-   * Returns the mark that an alert should have now. An existing mark sets the rhythm, because a
-   * sensor that dries for a moment gives its alert a new start time.
+   * Returns the mark that an alert should have now, which differs from the stored one once a
+   * reminder is due. It counts from the stored mark if there is one, because the alert's start time
+   * can change, for example when a leak sensor dries for a moment.
    */
-  private markOf({ id, started_at }: AlertDocument, announced: readonly string[]): string {
+  private upToDateMark({ id, started_at }: AlertDocument, announced: readonly string[]): string {
     const [mark] = findMarks(announced, id).toSorted();
     const dueMs = Number(mark?.split("/").at(-1)) || Date.parse(started_at) + REPEAT_MS;
     const lateMs = this.context.services.nodes.time.nowMs() - dueMs;

@@ -115,7 +115,8 @@ export class Answerer implements Service {
       return this.close(pending, "by another Pi");
     if (this.nowMs() - pending.receivedMs > QUESTION_MS_MAX) return this.close(pending, "too late");
 
-    // Give way to an existing claim. If claims were simultaneous, the first node in the order wins.
+    // A node that is still waiting gives way to any valid claim. If several nodes have already
+    // claimed the question, all but the first in the order withdraw.
     const competitors = others.filter(({ ageMs }) => ageMs < CLAIM_MS_MAX).map(({ by }) => by);
     const [winner] = rendezvous(pending.id, [records.self, ...competitors], records.hash);
     if (competitors.length > 0 && (pending.state === "waiting" || winner !== records.self)) {
@@ -143,7 +144,9 @@ export class Answerer implements Service {
     const posted = await service.post({ channel, text, thread });
     counters.add("watercooler_chat_answers_total", posted.outcome);
 
+    // This node may have been stopped while the answer was being posted.
     if (!this.openQuestions.has(pending.id)) return;
+    // "later" is a temporary failure. Any other outcome is final, even a refusal.
     if (posted.outcome !== "later") {
       if (posted.outcome === "refused") {
         counters.warn(`${service.name} refused an answer`, englishOf(posted.reason));
@@ -175,9 +178,9 @@ export class Answerer implements Service {
       if (state !== "waiting") records.claim(id, "claimed");
     }
 
-    const answered = records.ownClaims().filter(({ id }) => !this.openQuestions.has(id));
-    const excessCount = Math.max(0, answered.length - ANSWERED_COUNT_MAX);
-    for (const [index, { id, ageMs }] of answered.entries()) {
+    const answeredOldestFirst = records.ownClaims().filter(({ id }) => !this.openQuestions.has(id));
+    const excessCount = Math.max(0, answeredOldestFirst.length - ANSWERED_COUNT_MAX);
+    for (const [index, { id, ageMs }] of answeredOldestFirst.entries()) {
       if (index < excessCount || ageMs > ANSWERED_MS) records.deleteClaim(id);
     }
   }

@@ -43,6 +43,7 @@ export abstract class ChatBot implements ChatService {
   private status: State = { type: "connecting" };
   private session: ChatSession | undefined;
   private isStopped = false;
+  /** Ends the current `sleep` early. */
   private wake: () => void = () => {};
   private lastLogged = "";
   private failures = 0;
@@ -57,6 +58,7 @@ export abstract class ChatBot implements ChatService {
     return this.status.type === "connected";
   }
 
+  /** Whether this node can't use the chat now. This includes standby, which isn't a fault. */
   isFailing(): boolean {
     return this.status.type !== "connected";
   }
@@ -94,8 +96,11 @@ export abstract class ChatBot implements ChatService {
   private async run(): Promise<void> {
     const { clock, random, records } = this.context;
 
-    // A change to the settings reaches all nodes, so the first nodes in the order can connect at
-    // once. A node that has just started must wait, because it doesn't know yet who is online.
+    // A node that has just started doesn't know yet who else is online, so it would always think
+    // that it is needed. It therefore waits a moment, except in two cases:
+    // - The office is so small that all `known` nodes connect anyway.
+    // - It already sees enough online nodes, and is among the first of them. This happens when the
+    //   bot was restarted because its settings changed.
     const online = records.online();
     const isFirst = online.length > CONNECTED_MAX && this.isAmongFirst(online);
     if (records.known > CONNECTED_MAX && !isFirst) await this.sleep(STARTUP_DELAY_MS);
@@ -126,7 +131,10 @@ export abstract class ChatBot implements ChatService {
     }
   }
 
-  /** Whether this node should be connected, assuming that it is able to connect. */
+  /**
+   * Whether this node is among the first `CONNECTED_MAX` nodes that can reach the chat service. It
+   * always includes itself, so that it keeps trying after a failure.
+   */
   private isNeeded(): boolean {
     const { records } = this.context;
     const candidates = records.findCapableNodes(this.chatId());

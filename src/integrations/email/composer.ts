@@ -1,4 +1,5 @@
-// Turns notifications into plain-text emails, with each all-clear in the thread of its alert.
+// Turns notifications into plain-text emails. An "all-clear", which says that an alert has ended,
+// goes into the same email thread as that alert.
 
 import type { SendMailOptions } from "nodemailer";
 import { cutToBytes } from "#base/bytes/bytes";
@@ -11,17 +12,19 @@ const SUBJECT_BYTES_MAX = 120;
 const REFERENCES_MAX = 10;
 
 export class Composer {
-  /** The Message-ID of the open alert in each thread. */
+  /** The Message-ID of the latest alert in each thread, by the thread's ID. */
   private readonly alerts = new Map<string, string>();
 
   constructor(
     private readonly settings: Pick<EmailSettings, "from" | "recipients">,
+    /** Hashes the words into an ID that is the same on all Pis. */
     private readonly idOf: (...words: readonly string[]) => string,
   ) {}
 
   /** Builds the email for a notification. Every attempt to send it gets the same Message-ID. */
   mail(message: Notification): SendMailOptions {
     const { from, recipients } = this.settings;
+    // `textOf` adds the room's name. It isn't used for other messages, which it would truncate.
     const text = message.room === undefined ? message.text : textOf(message);
     const to = message.recipient === undefined ? recipients : [message.recipient];
     return {
@@ -59,6 +62,7 @@ export class Composer {
 
     const alerts = new Set(threads.flatMap((thread) => this.alerts.get(thread) ?? []));
     const references = [...threads, ...alerts];
+    // Reply to an actual alert if this Pi has composed one, and otherwise to the thread's ID.
     const inReplyTo = references.at(-1);
     return inReplyTo === undefined ? {} : { references, inReplyTo };
   }

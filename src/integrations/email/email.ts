@@ -13,7 +13,10 @@ import { Composer } from "./composer.ts";
 import { classifySmtpError, isLoginRefused, type SmtpError } from "./failures.ts";
 
 const TLS_PORT = 465;
-/** This is below the 10 s that the command line waits for a test, so that it gets the reason. */
+/**
+ * The command line waits 10 s for a test message. Giving up sooner lets it show why the connection
+ * failed, instead of timing out itself.
+ */
 const CONNECT_MS_MAX = 8 * SECOND_MS;
 /** A server may scan a message before it accepts it. Giving up early would send it twice. */
 const SILENCE_MS_MAX = MINUTE_MS;
@@ -21,6 +24,7 @@ const SILENCE_MS_MAX = MINUTE_MS;
 const LOGIN_PAUSE_MS = 30 * MINUTE_MS;
 
 type EmailContext = Pick<IntegrationContext, "clock"> & {
+  /** `idOf` hashes its arguments into an ID that is the same on all Pis. */
   readonly records: Pick<IntegrationContext["records"], "idOf">;
 };
 
@@ -43,7 +47,8 @@ export function create(settings: EmailSettings, { records, clock }: EmailContext
     try {
       const { rejectedErrors: [rejected] = [] } = await transport.sendMail(composer.mail(message));
       refusedLogin = undefined;
-      // Only a test has several recipients, of which the server may refuse some.
+      // A notification is sent to each recipient separately, but a test goes to all of them at
+      // once. If the server refuses only some, `sendMail` lists them instead of throwing.
       if (rejected) return classifySmtpError(rejected, settings);
       return { outcome: "delivered", answer: "SMTP 250" };
     } catch (error) {

@@ -11,7 +11,7 @@ import { visibleText } from "#base/text/visible-text";
 import type { EmailSettings } from "#config/integrations/email";
 import type { Failure } from "../delivery.ts";
 
-/** A reason must fit into the 300 bytes of a problem, together with its fix. */
+/** The longest quote from the server. With our advice, it must fit into an alert's 300 bytes. */
 const ANSWER_BYTES_MAX = 100;
 const CERTIFICATE = /CERT|UNABLE_TO_(?:VERIFY|GET_ISSUER)/;
 const BLOCKED_ADDRESS =
@@ -40,10 +40,14 @@ export function isLoginRefused({ code }: SmtpError): boolean {
 }
 
 /**
- * Decides whether an SMTP error is temporary or permanent, and explains it. The reason never
- * contains the password, and doesn't end with a full stop.
+ * Decides whether an SMTP error is temporary ("later") or permanent ("refused"), and explains it.
+ * The reason never contains the password, and doesn't end with a full stop.
+ *
+ * `isAnswer` means that the server responded, so the network works. `isSameForAllPis` means that no
+ * other Pi should take over, because it would be refused too.
  */
 export function classifySmtpError(thrown: SmtpError, settings: EmailSettings): Failure {
+  // If recipients were rejected, nodemailer lists an error for each. We explain the first.
   const error = thrown.rejectedErrors?.[0] ?? thrown;
   const { responseCode, command } = error;
   if (isLoginRefused(error)) {

@@ -41,7 +41,10 @@ class Heartbeat implements Integration {
     this.attempts = new Attempts(context.clock);
   }
 
-  /** A laptop outside the office withdraws from the job, because it would hide a power cut. */
+  /**
+   * Returns the ID under which this node offers to send the heartbeat. A laptop outside the office
+   * returns undefined, because its requests would hide a power cut in the office.
+   */
   id(): string | undefined {
     return this.context.services.networks.isAway() ? undefined : this.systemId;
   }
@@ -62,7 +65,10 @@ class Heartbeat implements Integration {
     return this.attempts.isFailing();
   }
 
-  /** A failure lasts until any Pi succeeds, so the alert doesn't flap while they take turns. */
+  /**
+   * Reports this Pi's last failure, unless some online Pi has a working connection. The Pis take
+   * turns after a failure, and the alert must not end just because it is another Pi's turn.
+   */
   faults(): readonly Fault[] {
     const { reason } = this.attempts;
     if (reason === undefined) return [];
@@ -94,6 +100,7 @@ class Heartbeat implements Integration {
 
     this.attempts.fail(delivery);
     counters.warn(`the heartbeat to ${this.host} failed`, englishOf(delivery.reason));
+    // Retry early after a temporary failure ("later") in which the service didn't respond at all.
     if (delivery.outcome === "later" && !delivery.isAnswer) {
       this.nextRequestMs = clock.monotonicMs() + RETRY_MS;
     }

@@ -69,13 +69,13 @@ interface ActiveLink {
   link: BrokerLink | undefined;
   /** When the connection was established, or undefined while it is still connecting. */
   connectedMs: Millis | undefined;
-  /** The status in the topic of the first slot. */
+  /** The status in the topic of the first slot, or "" until it has arrived. */
   firstSlotStatus: string;
-  /** When this node started publishing, or undefined while it is on standby. */
+  /** When this node became the publisher, or undefined while it is on standby. */
   publishingSinceMs: Millis | undefined;
-  /** When to poll the whole office next. An urgent change to unknown rooms sets this to 0. */
+  /** When to poll the whole office next. 0 means at the next update. */
   nextPollMs: Millis;
-  /** When a message that has been held back is due. */
+  /** When the next message that `retained` is holding back is due, or Infinity if there is none. */
   dueMs: Millis;
   /** The rooms that have had urgent changes since the last poll. */
   readonly changedRooms: Set<string>;
@@ -89,6 +89,7 @@ export class Bridge implements Integration {
   private readonly host: string;
   private readonly topics: Topics;
   private readonly discoverySettings: DiscoverySettings;
+  /** Tracks the broker's retained messages, and decides which of the wanted messages to send. */
   private readonly retained: Retained;
   private readonly commands: Commands;
   private active: ActiveLink | undefined;
@@ -101,7 +102,7 @@ export class Bridge implements Integration {
   private sensors = { count: 0, untilMs: 0, topics: new Map<string, RetainedMessage>() };
   /** The online Pis at the last update. We compare this, because going offline writes no entry. */
   private lastOnlinePis = "";
-  private isPublishing = false;
+  private isPublishInProgress = false;
   private isStopped = false;
   private cancelUpdate: (() => void) | undefined;
   private unsubscribe: (() => void) | undefined;
@@ -141,7 +142,8 @@ export class Bridge implements Integration {
 
   start(): void {
     const { records } = this.context;
-    // A change to the settings reaches all nodes, so the first node in the order can start at once.
+    // Settings reach all nodes, so assume that they all use this broker. The node that ranks first
+    // can then connect without waiting for their reports.
     const [first] = rendezvous(this.id(), records.online(), records.hash);
     if (first === records.self) this.update();
 
@@ -195,7 +197,11 @@ export class Bridge implements Integration {
     return { system: "mqtt", name, detail };
   }
 
-  /** Connects, disconnects or publishes, as needed now. */
+  /**
+   * Connects, disconnects or publishes, as needed now. This runs every second, and shortly after an
+   * urgent change. Publishing recomputes the whole office if that is due, or else only the changed
+   * rooms.
+   */
   private update(): void {
     const slot = this.ownSlot();
     if (slot === undefined || (this.active && this.active.slot !== slot)) void this.disconnect();
@@ -304,6 +310,7 @@ export class Bridge implements Integration {
       return this.update();
     }
 
+    // The remaining messages are either the office's own discovery messages, or commands.
     if (this.topics.isOwnConfig(topic)) return this.retained.remember(topic, text);
     if (active.publishingSinceMs !== undefined) this.commands.receive(message);
     this.updateSoon();
@@ -311,13 +318,13 @@ export class Bridge implements Integration {
 
   private async publishChanges(active: ActiveLink): Promise<void> {
     const { link } = active;
-    if (link === undefined || active.connectedMs === undefined || this.isPublishing) return;
+    if (link === undefined || active.connectedMs === undefined || this.isPublishInProgress) return;
     // Wait for the broker's retained discovery messages, which show what entities to remove.
     if (this.nowMs() - active.connectedMs < SOON_MS) return;
 
-    this.isPublishing = true;
+    this.isPublishInProgress = true;
     try {
-      if (!(await this.isPublisher(active, link))) return;
+      if (!(await this.updatePublisherRole(active, link))) return;
 
       if (this.isPollDue(active)) this.pollOffice(active);
       else if (active.changedRooms.size > 0) this.pollRooms(active.changedRooms);
@@ -332,10 +339,11 @@ export class Bridge implements Integration {
     } catch {
       link.drop();
     } finally {
-      this.isPublishing = false;
+      this.isPublishInProgress = false;
     }
   }
 
+  /** Whether to poll the whole office now. Also updates `lastOnlinePis`. */
   private isPollDue({ nextPollMs }: ActiveLink): boolean {
     const { records, services } = this.context;
     const before = this.lastOnlinePis;
@@ -386,8 +394,11 @@ export class Bridge implements Integration {
     active.dueMs = this.retained.dueMs(nowMs);
   }
 
-  /** Whether this node should publish now. Also switches between publishing and standby. */
-  private async isPublisher(active: ActiveLink, link: BrokerLink): Promise<boolean> {
+  /**
+   * Switches between publishing and standby as needed. Returns whether this node should publish
+   * now.
+   */
+  private async updatePublisherRole(active: ActiveLink, link: BrokerLink): Promise<boolean> {
     const { slot, firstSlotStatus, connectedMs = 0 } = active;
     const isStatusKnown = firstSlotStatus !== "" || this.nowMs() - connectedMs >= LISTEN_MS;
     if (slot === 1 && (firstSlotStatus === ONLINE || !isStatusKnown)) {

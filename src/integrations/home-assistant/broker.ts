@@ -31,7 +31,10 @@ export interface BrokerLink {
   /** Publishes a retained message; an empty text deletes it. Resolves when it has arrived. */
   publish(topic: string, text: string): Promise<unknown>;
   subscribe(topics: readonly string[]): Promise<unknown>;
-  /** Publishes a last message and disconnects. The broker does not publish the will. */
+  /**
+   * Publishes a last message and disconnects cleanly, so the broker doesn't publish the
+   * `BrokerWill`.
+   */
   end(topic: string, text: string): Promise<void>;
   /** Disconnects at once. The broker publishes the will. */
   drop(): void;

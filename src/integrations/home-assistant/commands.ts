@@ -1,6 +1,6 @@
 // Validates and carries out the commands that arrive over MQTT to change targets, thermostats and
-// actuators. Commands wait for the bridge's next update, and only the newest command on each topic
-// is carried out.
+// actuators. `receive` queues them, and the Home Assistant bridge calls `apply` during its next
+// update. Only the newest command on each topic is carried out.
 
 import type { Result } from "#base/result";
 import type { WriteRefusal } from "#base/service";
@@ -70,6 +70,7 @@ export class Commands {
     if (published === "retained")
       return refuse("retained commands are ignored. Publish the command without the retain flag");
 
+    // A payload that is too long becomes "", which `findMistake` rejects.
     const payload = text.length > TEXT_LENGTH_MAX ? "" : text.trim().toLowerCase();
     const mistake = findMistake(subject, payload);
     if (mistake !== undefined) return refuse(mistake);
@@ -132,6 +133,8 @@ export class Commands {
 
     const current = targets.get(room, kind);
     const value = parseTarget(payload);
+    // `concurrent` lists other values that were set at the same time. Writing again settles that
+    // conflict.
     const hasConflict = (current?.concurrent.length ?? 0) > 0;
     const isSame = current?.value === value && !hasConflict;
 

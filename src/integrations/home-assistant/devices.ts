@@ -87,6 +87,7 @@ export function buildRoomDevices(
   office: OfficeView,
   settings: DiscoverySettings,
 ): readonly AnnouncedDevice[] {
+  // Keep the door and window contacts that count for their room.
   const readings = office.readings.filter(({ mountedOn, isRuledOut }) => mountedOn && !isRuledOut);
   const officeWithContacts = { ...office, readings, nodes: [...office.nodes].sort(byId) };
 
@@ -118,8 +119,9 @@ export function buildMessages(
   for (const { stateTopic, state, slowKeys = [] } of devices) {
     const essence = { ...state };
 
-    // `essence` is the state with its slow values set to 0. A change to it is published at once.
-    // Null is preserved, so that this includes a change to or from "unknown".
+    // `essence` is the state with its slow values, such as temperatures, set to 0. A message is
+    // only published at once if its essence has changed. `&&=` leaves null alone, so that a change
+    // to or from "unknown" counts too.
     for (const key of slowKeys) essence[key] &&= 0;
     messages.set(stateTopic, { text: JSON.stringify(state), essence: JSON.stringify(essence) });
   }
@@ -134,6 +136,7 @@ function buildDiscoveryMessage(
   return JSON.stringify({
     device: device.info,
     origin: { name: "Watercooler", sw_version: version },
+    // The device is available while either the publishing Pi or its standby is online.
     availability: topics.slots.map((topic) => ({ topic })),
     availability_mode: "any",
     qos: 1,
@@ -279,8 +282,9 @@ function sensorDevice(
     const { sensor, sensorKey, kind, mountedOn } = reading;
     const channel = channelOf(sensorKey, kind);
 
-    // `sensorKey` is the device's ID with an optional suffix, such as `.probe`. In `sensor`, the
-    // device's name is between the first slash and that suffix.
+    // Extract the device's name from the label in `sensor`, where it is between the first slash and
+    // the part. For the key `fridge.probe`, the part is `.probe`, and the label ends in
+    // `/NAME.probe`.
     const part = sensorKey.slice(device.length);
     name = sensor.slice(sensor.indexOf("/") + 1, sensor.length - part.length);
 

@@ -193,8 +193,8 @@ export function thermostatComponent(
 
 /**
  * Returns the thermostat's fields in a room's state. As with Home Assistant's own thermostats, the
- * temperature follows the preset, and doesn't change while the thermostat is off or a window is
- * open.
+ * temperature shouldn't change while the thermostat is off or a window is open. So we report the
+ * chosen `target` or the eco temperature, and the momentary `setpoint` only during standby.
  */
 export function thermostatState(thermostat: ThermostatDocument) {
   const { mode, action, preset, state, setpoint, eco } = thermostat;

@@ -2,11 +2,14 @@
 // Instead, each update compares the wanted messages with those already published, and publishes the
 // difference.
 //
-// Slow values are readings that change gradually, such as temperatures. Messages in which only such
-// values have changed are throttled.
-//
 // Each device has a discovery message (its "config"), which lists its entities, and a state message
 // with their values. Publishing an empty text deletes a retained message.
+//
+// A changed message is normally published once, and immediately. There are three exceptions:
+// - A new or changed config is published a second time after `REPEAT_MS`.
+// - After a config has changed, its state waits for `APPLY_MS`, and is then always published.
+// - States in which only slow values have changed, such as temperatures, are published at most
+//   every `SLOW_MS`.
 
 import { type Millis, SECOND_MS } from "#base/time/time";
 import type { Component } from "./entities.ts";
@@ -42,6 +45,7 @@ type WantedMessages = ReadonlyMap<string, RetainedMessage>;
 
 /** The parts of a discovery message that are needed to delete its device. */
 interface DiscoveredDevice {
+  /** The type of each entity, such as "sensor", by the entity's key. */
   readonly platforms: ReadonlyMap<string, string>;
   readonly stateTopics: readonly string[];
 }
@@ -135,15 +139,16 @@ export class Retained {
     const repeatMs = this.republishTimes.get(topic);
     if (repeatMs !== undefined && nowMs >= repeatMs) return true;
 
-    const isWaiting = repeatMs !== undefined && !this.topics.isOwnConfig(topic);
+    const isStateWaitingForConfig = repeatMs !== undefined && !this.topics.isOwnConfig(topic);
     const before = this.published.get(topic);
-    if (isWaiting || before?.text === text) return false;
+    if (isStateWaitingForConfig || before?.text === text) return false;
     return before?.essence !== essence || nowMs >= this.throttledUntilMs;
   }
 
   private recordPublished(topic: string, message: RetainedMessage, nowMs: Millis): void {
     const before = this.published.get(topic);
     const isNew = before?.text !== message.text;
+    // If only slow values have changed, start a new period of throttling.
     if (isNew && before?.essence === message.essence) this.throttledUntilMs = nowMs + SLOW_MS;
 
     const isNewConfig = isNew && this.topics.isOwnConfig(topic);

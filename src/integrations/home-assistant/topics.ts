@@ -13,6 +13,7 @@ export interface TopicNames {
   readonly base: string;
   /** Home Assistant's discovery prefix; empty without discovery. */
   readonly discovery: string;
+  /** The office's ID, which keeps apart the devices of offices that share a broker. */
   readonly mesh: string;
   /** Returns a hexadecimal hash of the words. */
   readonly idOf: (...words: readonly string[]) => string;

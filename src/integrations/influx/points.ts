@@ -45,7 +45,8 @@ function tagValue(text: string): string {
 
 /**
  * Whether two readings are the same measurement, judging by their values and the sensor's own
- * timestamps. The timestamp can shift slightly when a reading is repeated.
+ * timestamps. `heldMs` is set if a Pi has republished an unchanged value, which can shift its
+ * timestamp slightly.
  */
 function isSameMeasurement(known: ReadingView, { value, atWallMs, heldMs }: ReadingView): boolean {
   const toleranceMs = heldMs ? SECOND_MS : 0;
@@ -67,10 +68,13 @@ export class NewPoints {
       const { node, sensorKey: sensor, room, kind, atWallMs, ageMs, simulated } = reading;
       const key = `${node} ${sensor} ${kind} ${room}`;
       const known = before.get(key);
+      // A stale reading has no current value. Keep remembering the previous reading then, so that
+      // it isn't sent twice if it becomes valid again.
       const value = currentValue(reading);
       this.last.set(key, value === undefined ? known : reading);
       if (value === undefined || (known && isSameMeasurement(known, reading))) continue;
 
+      // A sensor's key is `DEVICE` or `DEVICE.PART`.
       const device = deviceOfSensor(sensor);
       const pointKey = `${node} ${sensor} ${room} ${atWallMs}`;
       const point = points.get(pointKey) ?? {

@@ -1,9 +1,10 @@
 // Sends all readings of the office, and the values of its rooms, to InfluxDB or a compatible time
-// series database.
+// series database. Each value is a "point", which is sent as one line of text.
 //
 // One node does this for the whole office. Rendezvous hashing chooses it from the nodes that can
-// reach the database. Each reading is sent once, and unsent readings wait in a queue in memory,
-// which drops the oldest when it is full.
+// reach the database. It first pings the server to learn its clock, and only then starts collecting
+// readings. Each reading is sent once, and unsent readings wait in a queue in memory, which drops
+// the oldest when it is full.
 
 import { type HttpReply, reasonOf, request } from "#base/http-request";
 import { englishOf } from "#base/problems/diagnosis";
@@ -43,7 +44,10 @@ export function create(settings: InfluxSettings, context: IntegrationContext): I
 
 export class Pusher implements Integration {
   private readonly host: string;
-  /** Undefined while another node sends the readings. */
+  /**
+   * Finds the readings that are new since the last collection. Undefined while another node is the
+   * sender.
+   */
   private newPoints: NewPoints | undefined;
   private readonly roomLines: RoomLines;
   private roomsDueMs: Millis = 0;
@@ -214,6 +218,8 @@ export class Pusher implements Integration {
     if (isInvalid) this.context.counters.warn(`${this.host} refused some readings`, reason);
     this.count(isInvalid ? "refused" : "delivered", length);
     this.attempts.succeed();
+    // The request itself worked. `note` reports the invalid lines without making another node take
+    // over.
     if (isInvalid) this.attempts.note({ outcome: "later", reason });
 
     this.batch = [];
@@ -224,6 +230,7 @@ export class Pusher implements Integration {
   private fail(delivery: Failure): void {
     this.attempts.fail(delivery);
     const backoffMs = pauseMs(this.attempts.failures, this.context.random.next());
+    // The outcome "later" is a temporary failure. Any other is a refusal that a person has to fix.
     const requestedDelayMs =
       delivery.outcome === "later" ? (delivery.afterMs ?? 0) : LOGIN_PAUSE_MS;
     this.nextRequestMs = this.nowMs() + Math.max(requestedDelayMs, backoffMs);
@@ -237,6 +244,7 @@ export class Pusher implements Integration {
   private learnClock({ headers }: HttpReply): void {
     const { clock } = this.context;
     const clockOffsetMs = Date.parse(headers.date ?? "") - clock.wallMs();
+    // Without a Date header, the offset is NaN, which also results in 0.
     this.clockOffsetMs = Math.abs(clockOffsetMs) > DRIFT_MS_MAX ? clockOffsetMs : 0;
   }
 

@@ -18,13 +18,17 @@ export class RoomLines {
 
   constructor(private readonly clock: Pick<Clock, "monotonicMs">) {}
 
-  /** Returns a line for each room that has changed or is due again, with the timestamp `wallMs`. */
+  /**
+   * Returns a line for each room that has changed or is due again, with the timestamp `wallMs`. The
+   * returned lines are remembered as sent.
+   */
   take(
     rooms: readonly RoomView[],
     thermostats: readonly ThermostatDocument[],
     wallMs: Millis,
   ): readonly string[] {
     const nowMs = this.clock.monotonicMs();
+    // A room's activity consists of fields such as `in_use`, `heating` and `setpoint_celsius`.
     const activities = roomActivities(rooms, thermostats);
     const before = this.last;
     this.last = new Map();
@@ -35,9 +39,9 @@ export class RoomLines {
       if (line === undefined) continue;
 
       const known = before.get(room.room);
-      const isSent = known?.line === line && nowMs - known.atMs < REPEAT_MS;
-      this.last.set(room.room, isSent ? known : { line, atMs: nowMs });
-      if (!isSent) lines.push(`${line} ${Math.round(wallMs)}`);
+      const wasSentRecently = known?.line === line && nowMs - known.atMs < REPEAT_MS;
+      this.last.set(room.room, wasSentRecently ? known : { line, atMs: nowMs });
+      if (!wasSentRecently) lines.push(`${line} ${Math.round(wallMs)}`);
     }
     return lines;
   }

@@ -29,6 +29,9 @@ export function connect(url: string, options: IClientOptions): MqttClient {
   if (client.stream instanceof Socket) client.stream.setNoDelay(true);
 
   const refuse = (code: DiagnosisCode) => client.emit("error", new DiagnosisError(diagnose(code)));
+
+  // Count the bytes since the last complete packet, to notice an oversized one while it is still
+  // arriving.
   let packetBytes = 0;
   client.stream.on("data", (chunk: Buffer) => {
     packetBytes += chunk.length;
@@ -42,7 +45,8 @@ export function connect(url: string, options: IClientOptions): MqttClient {
     const isQos2Reply = packet.cmd === "pubrec" || packet.cmd === "pubrel";
     const hasQos2 = packet.cmd === "publish" ? packet.qos === 2 : isQos2Reply;
     if (hasQos2 || packet.messageId === -1) {
-      // Turn the packet into a type that clients ignore.
+      // The library handles the packet after this listener, so turn it into a type that clients
+      // ignore.
       Object.assign(packet, { cmd: "pingreq" });
       refuse("broker-unexpected");
     }

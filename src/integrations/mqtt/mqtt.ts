@@ -19,7 +19,7 @@ import { isRefusedLogin, loginOptions, MESSAGE_BYTES_MAX } from "./login.ts";
 
 /** The time limit for connecting, and for each acknowledgement. */
 const ANSWER_MS_MAX = 5 * SECOND_MS;
-/** An acknowledgement may queue this long behind messages that keep arriving. */
+/** The most that `ANSWER_MS_MAX` is extended to while other messages keep arriving. */
 const QUEUED_MS_MAX = MINUTE_MS;
 /** A broker that has become silent is noticed after 1.5 times this. */
 const KEEP_ALIVE_S = 10;
@@ -28,6 +28,7 @@ class LoginRefused extends DiagnosisError {}
 
 type Account = Parameters<typeof loginOptions>[0] & {
   readonly url: string;
+  /** The topic prefix for Home Assistant's discovery messages. */
   readonly discovery?: string;
 };
 
@@ -51,6 +52,7 @@ export function create(
 ): Sender {
   const { topic } = settings;
   const { url = config.mqtt.url } = settings;
+  // A destination without its own URL uses the office's broker and login.
   const account = settings.url === undefined ? config.mqtt : { ...settings, url };
   return {
     id: () => records.idOf("mqtt", url, topic),
@@ -58,6 +60,7 @@ export function create(
     send: async (message) => {
       const broker = new BrokerConnection(() => account).open();
       try {
+        // If the message isn't about a room, its type fills the topic's `{room}` placeholder.
         const { room = message.type } = message;
         await broker.publish(topic.replaceAll("{room}", room), documentOf(message));
         return DELIVERED;
@@ -149,6 +152,7 @@ export class BrokerConnection {
     return ready;
   }
 
+  /** Closes the connection. Subscribers receive `undefined`, which tells them that it was lost. */
   private drop(): void {
     this.current?.ready.then((client) => client.end(true), ignore);
     this.current = undefined;
@@ -207,7 +211,8 @@ async function waitBehindMessages(client: MqttClient, request: Promise<unknown>)
 /** Waits for the broker's answer to a request. Rejects with a `FaultError` if it fails. */
 function awaitAnswer(client: MqttClient, request: Promise<unknown>): Promise<unknown> {
   return waitBehindMessages(client, request).catch((error) => {
-    // If the broker only refused one topic, keep the connection for the other topics.
+    // An error with a numeric code or a packet is a refusal from the broker. If it only refused one
+    // topic, keep the connection for the other topics.
     const isRefusal = typeof error.code === "number" || "packet" in error;
     if (!client.connected || !isRefusal) client.end(true);
 

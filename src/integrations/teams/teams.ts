@@ -10,6 +10,7 @@ import { type Sender, textOf } from "../notifier.ts";
 
 export function create({ url }: TeamsSettings, { records }: IntegrationContext): Sender {
   return {
+    // The ID is a hash, so it is the same on all Pis, and doesn't reveal the webhook's URL.
     id: () => records.idOf("teams", url),
     name: `Microsoft Teams (${new URL(url).host})`,
     send: (message) => {

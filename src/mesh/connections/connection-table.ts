@@ -77,6 +77,9 @@ export class ConnectionTable {
     const { peer } = info;
     const connection: PeerConnection = new PeerConnection(pipe, info, this.identity, {
       helloAccepted: (hello) => {
+        // The listening end sends its hello first. So if the peer dialled, both hellos have now
+        // been exchanged. If we dialled, we answer with ours, and finish once the peer has accepted
+        // it.
         if (info.initiator === "peer") return this.finish(connection, hello, onResult);
         if (this.established.get(peer)?.boot === hello.boot) connection.close("replaced");
         else connection.sendHello();

@@ -70,7 +70,8 @@ export function requestJoin(options: JoinRequestOptions): Promise<Result<Uint8Ar
 
 /**
  * Handles a join request on the member's side. It sends the greeting, reads one request, sends one
- * answer and closes the connection.
+ * answer and closes the connection. `pending` applies the limits for unfinished handshakes, and its
+ * `refuse` reports the reason and disconnects.
  */
 export function receiveJoinRequest(
   { socket, stream, pending }: IncomingConnection,
@@ -78,7 +79,9 @@ export function receiveJoinRequest(
 ): void {
   const from = peerIdOf(stream);
   if (!from.ok) return pending.refuse("bad-hello");
+
   socket.on("error", () => {});
+  // Closing is the normal end of this exchange, so it must not be reported as a failed handshake.
   socket.on("close", () => pending.accept());
   socket.once("message", (data, isBinary) => {
     const isRequest = isBinary && Buffer.isBuffer(data) && data.length <= JOIN_MESSAGE_BYTES_MAX;
@@ -87,5 +90,6 @@ export function receiveJoinRequest(
     socket.send(answer, { binary: true }, () => {});
     closeInTime(socket);
   });
+
   socket.send(responder.greeting(), { binary: true }, () => {});
 }

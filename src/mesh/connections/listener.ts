@@ -39,6 +39,7 @@ export interface MeshListenerOptions extends TlsIdentity {
 /** Listens on the mesh port and accepts WebSockets from peers with an Ed25519 certificate. */
 export class MeshListener {
   private server: Server | undefined;
+  /** Limits the number and the duration of the connections that are still in their handshake. */
   private readonly pending: PendingConnections;
   private readonly webSockets = new WebSocketServer({ noServer: true, ...RECEIVER_LIMITS });
 
@@ -120,7 +121,8 @@ export class MeshListener {
 
     pending.advance("no-hello", stream);
     if (peer.value === this.options.self) {
-      // The upgrade has already been answered, so the dialling side can see that it reached itself.
+      // This node has dialled itself. The upgrade has already been answered, so the dialling side
+      // can see that. `accept` only keeps the closure from being reported as a refusal.
       pending.accept();
       return socket.terminate();
     }

@@ -71,7 +71,7 @@ export interface ConnectionInfo {
  * Every message after that is a frame.
  */
 export class PeerConnection {
-  private hello: PeerHello | undefined;
+  private peerHello: PeerHello | undefined;
   private isReady = false;
   private isClosed = false;
 
@@ -106,10 +106,11 @@ export class PeerConnection {
   receive(bytes: Uint8Array): void {
     if (this.isClosed) return;
     if (this.isReady) return this.events.frame(bytes);
-    if (this.hello === undefined) return this.receiveHello(bytes);
+    if (this.peerHello === undefined) return this.receiveHello(bytes);
+    // We have the peer's hello, so this must be the empty message of step 3.
     if (bytes.length > 0) return this.close("bad-hello");
     this.isReady = true;
-    this.events.acceptedByPeer(this.hello);
+    this.events.acceptedByPeer(this.peerHello);
   }
 
   close(reason: ConnectionFailure): void {
@@ -123,8 +124,9 @@ export class PeerConnection {
   closeByPeer(reason: ConnectionFailure): void {
     if (reason !== "peer-removed") return this.close(reason);
 
-    // A removed node stops for good, so we only believe a peer that has proved its membership.
-    this.close(this.hello === undefined ? "not-member" : "self-removed");
+    // The peer says that we have been removed from the office. That would stop this node for good,
+    // so we only believe a peer that has proved its own membership with a hello.
+    this.close(this.peerHello === undefined ? "not-member" : "self-removed");
   }
 
   stats(): ConnectionStats {
@@ -135,12 +137,13 @@ export class PeerConnection {
   private receiveHello(bytes: Uint8Array): void {
     const checked = this.checkHello(bytes);
     if (!checked.ok) return this.refuse(checked.error);
-    this.hello = checked.value;
+    this.peerHello = checked.value;
     this.events.helloAccepted(checked.value);
   }
 
   private refuse(reason: ConnectionFailure): void {
-    // The dialling end hasn't sent its hello yet, and a removed peer won't believe it without one.
+    // A peer only believes that it was removed if it has our hello (see `closeByPeer`). If we
+    // dialled, we haven't sent that yet.
     if (reason === "peer-removed" && this.info.initiator === "self") this.sendHello();
     this.close(reason);
   }

@@ -1,5 +1,6 @@
 // Protects the mesh port from denial of service. Anyone on the network can open a TCP connection,
-// so the listener limits incoming connections until they have completed their handshake.
+// so the listener limits incoming connections until they have completed their handshake. That has
+// three stages: TLS, the HTTP upgrade to a WebSocket, and the peer's first message, the "hello".
 
 import type { Socket } from "node:net";
 import {

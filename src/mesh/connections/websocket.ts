@@ -41,6 +41,7 @@ export interface WebSocketOptions extends TlsIdentity {
  * end then sends one hello. No data from a peer is read before its key has been verified.
  */
 export class WebSocketTransport implements ConnectionTransport {
+  /** Runs the exchange of hellos, and holds the established connection to each peer. */
   private readonly table: ConnectionTable;
   private readonly listener: MeshListener;
   private readonly dialling = new Map<Address, WebSocket>();
@@ -75,10 +76,16 @@ export class WebSocketTransport implements ConnectionTransport {
     this.addresses = [await this.listener.open(this.options.listen)];
   }
 
+  /** Returns the addresses on which this node is listening. */
   bound(): readonly Address[] {
     return this.addresses;
   }
 
+  /**
+   * Connects to an address, and reports the outcome as an event. If `expected` is given, no other
+   * node may answer. The failure "replaced" means that another connection to that peer is used
+   * instead.
+   */
   dial(address: Address, expected: NodeId | undefined): void {
     if (this.stopped || this.dialling.has(address)) return;
 
@@ -97,6 +104,7 @@ export class WebSocketTransport implements ConnectionTransport {
     const timeout = setTimeout(() => socket.terminate(), HANDSHAKE_MS_MAX);
     const finish = (outcome: "up" | ConnectionFailure) => {
       clearTimeout(timeout);
+      // Only report the first outcome of this dial.
       if (this.dialling.get(address) !== socket) return;
       this.dialling.delete(address);
       if (outcome !== "up") failed(outcome === "closed" ? "unreachable" : outcome);
@@ -155,6 +163,8 @@ export class WebSocketTransport implements ConnectionTransport {
     const connection = this.table.add(pipe, info, (outcome) => {
       // "replaced" is normal when two nodes dial each other at the same time.
       if (outcome === "up" || outcome === "replaced") pending.accept();
+      // If the peer is being told the reason, only record the refusal. `refuse` would destroy the
+      // socket before the reason is sent.
       else if (isSentToPeer(outcome)) pending.countRefusal(outcome);
       else if (outcome === "closed") pending.refuse();
       else pending.refuse(outcome);

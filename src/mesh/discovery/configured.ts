@@ -1,5 +1,6 @@
 // Discovery from the static list `mesh.peers` in the configuration file. This lets nodes find each
-// other where multicast doesn't reach, for example across subnets.
+// other where multicast doesn't reach, for example across subnets. The result is a "hint", which is
+// a list of addresses that the mesh can try to dial.
 
 import { type Address, parseAddress } from "#base/id";
 import type { Log } from "#base/log";
@@ -16,8 +17,8 @@ const RETRY_MS_FIRST = 1 * SECOND_MS;
 const RETRY_MS_LAST = MINUTE_MS;
 const JITTER = 0.3;
 /**
- * `refresh` is only called while the node has no neighbours. After a gap of this length we assume
- * that it had neighbours in the meantime, and reset the backoff.
+ * The mesh calls `refresh` repeatedly, but only while the node has no neighbours. A longer gap than
+ * this between two calls means that the node had neighbours, and has just lost them.
  */
 const RESET_MS = MINUTE_MS;
 
@@ -56,6 +57,7 @@ export class ConfiguredPeers implements Discovery {
     this.emitHint();
   }
 
+  /** Resets the backoff if the node has just lost its last neighbour. */
   refresh(): void {
     const nowMs = this.options.clock.monotonicMs();
     const hadNeighbours = nowMs - this.refreshedMs > RESET_MS;

@@ -68,6 +68,7 @@ export class DialBudget {
    */
   admit({ id, addresses }: Peer, nowMs: Millis): readonly Address[] {
     const confirmed = this.confirmed.get(id) ?? [];
+    // Reserve room for the newest confirmed addresses, so that a hint can't push them all out.
     const retained = confirmed
       .slice(0, CONFIRMED_MIN)
       .filter((address) => !addresses.includes(address));
@@ -92,13 +93,14 @@ export class DialBudget {
     const tries = this.candidates.get(id)?.tries;
     const confirmed = this.confirmed.get(id) ?? [];
     return addresses.filter((address) => {
-      if (!confirmed.includes(address) && !this.mayDial(id, address, nowMs)) return false;
+      if (!confirmed.includes(address) && !this.claimDialSlots(id, address, nowMs)) return false;
 
-      const known = tries?.get(address);
-      if (known === undefined) return true;
-      if (known.count > 0 && nowMs - known.lastMs < backoffMs(known.count)) return false;
-      known.lastMs = nowMs;
-      known.count += 1;
+      // Only hinted addresses that are still unconfirmed have a backoff.
+      const attempts = tries?.get(address);
+      if (attempts === undefined) return true;
+      if (attempts.count > 0 && nowMs - attempts.lastMs < backoffMs(attempts.count)) return false;
+      attempts.lastMs = nowMs;
+      attempts.count += 1;
       return true;
     });
   }
@@ -120,7 +122,11 @@ export class DialBudget {
     this.candidates.delete(oldest);
   }
 
-  private mayDial(id: NodeId, address: Address, nowMs: Millis): boolean {
+  /**
+   * Counts a node towards the limits of an address and its machine. Returns false if either is
+   * full.
+   */
+  private claimDialSlots(id: NodeId, address: Address, nowMs: Millis): boolean {
     const host = splitAddress(address)?.host ?? "";
     if (!this.claimSlot(address, id, UNCONFIRMED_MAX.address, nowMs)) return false;
     // Loopback is exempt from the limit per machine, because the demo runs many nodes there.
@@ -143,14 +149,14 @@ export class DialBudget {
   }
 
   private addCandidate(id: NodeId, nowMs: Millis): Candidate | undefined {
-    if (!this.confirmed.has(id) && !this.hasRoom(nowMs)) return undefined;
+    if (!this.confirmed.has(id) && !this.makeRoom(nowMs)) return undefined;
     const candidate: Candidate = { tries: new Map(), hintedMs: nowMs };
     this.candidates.set(id, candidate);
     return candidate;
   }
 
   /** Whether another candidate fits. If the list is full, stale candidates are deleted first. */
-  private hasRoom(nowMs: Millis): boolean {
+  private makeRoom(nowMs: Millis): boolean {
     const unconfirmed = [...this.candidates].filter(([id]) => !this.confirmed.has(id));
     if (unconfirmed.length < CANDIDATES_MAX) return true;
     const stale = unconfirmed.filter(([, { hintedMs }]) => nowMs - hintedMs >= CANDIDATE_MS);

@@ -1,7 +1,8 @@
 // Remembers the nodes that DNS-SD has found. The cache filters out repeated announcements, and
 // supplies the "known answers" that keep mDNS queries from triggering needless responses.
 //
-// A segment is one address of a network interface. A hint tells the mesh where to dial a node.
+// A segment is the network on which an announcement arrived. There is one for each address of this
+// machine's interfaces. A hint tells the mesh where to dial a node.
 
 import type { Address, NodeId } from "#base/id";
 import { setNewest } from "#base/set-newest";
@@ -91,14 +92,14 @@ export class DiscoveryCache {
   }
 
   private remove(id: NodeId, segment: string): void {
-    this.filter(id, (entry) => entry.segment !== segment);
+    this.keepOnly(id, (entry) => entry.segment !== segment);
   }
 
   private expire(nowMs: Millis): void {
-    for (const id of [...this.nodes.keys()]) this.filter(id, ({ untilMs }) => untilMs > nowMs);
+    for (const id of [...this.nodes.keys()]) this.keepOnly(id, ({ untilMs }) => untilMs > nowMs);
   }
 
-  private filter(id: NodeId, stays: (entry: CachedAddress) => boolean): void {
+  private keepOnly(id: NodeId, stays: (entry: CachedAddress) => boolean): void {
     const staying = (this.nodes.get(id) ?? []).filter(stays);
     if (staying.length > 0) this.nodes.set(id, staying);
     else this.nodes.delete(id);

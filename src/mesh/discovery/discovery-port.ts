@@ -51,7 +51,10 @@ export interface OfficeHost {
   readonly name: string;
   /** Where the dashboard listens: an address, "0.0.0.0" or "::". */
   readonly listen: string;
-  /** Whether the dashboard is served on the default HTTP port. Other nodes answer last. */
+  /**
+   * Whether the dashboard is on port 80, so that the host name alone reaches it. Nodes that use
+   * another port are the last to answer to the name.
+   */
   hasShortPort(): boolean;
   /**
    * When the office was created, in Unix seconds. If two offices claim the same name, the older

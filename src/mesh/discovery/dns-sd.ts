@@ -152,6 +152,7 @@ export class DnsSd implements Discovery {
     return { problem: this.problem(), others: this.otherMeshes() };
   }
 
+  /** Returns the office's host names, except those that another machine currently owns. */
   officeHosts(): readonly string[] {
     const taken = [...this.sockets.values()].flatMap(({ sharedHost }) => sharedHost?.taken ?? []);
     return this.hostNames().filter((name) => !taken.includes(name));
@@ -166,6 +167,10 @@ export class DnsSd implements Discovery {
     return [...offices, ...sockets.flatMap(({ sharedHost }) => sharedHost?.conflicts ?? [])];
   }
 
+  /**
+   * Looks for services other than Pis, such as Wi-Fi devices, and collects the answers for
+   * `SERVERS_MS`. `shouldAsk` can skip a network on which other nodes see the same servers.
+   */
   async findServers({
     types,
     isWanted,
@@ -341,7 +346,8 @@ export class DnsSd implements Discovery {
       ...parts,
       names: () => this.hostNames(),
       addresses: () => hostAddresses(segment, office.listen),
-      // The first 32 bits of the node's fingerprint, scaled to a number from 0 to 1.
+      // `turn` is this node's position in the order in which the nodes answer for the shared name.
+      // It is the first 32 bits of the node's fingerprint, scaled to a number from 0 to 1.
       turn: Number.parseInt(fingerprintOf(this.options.announcement.id).slice(0, 8), 16) / 2 ** 32,
       office,
     });

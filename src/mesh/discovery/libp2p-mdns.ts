@@ -1,5 +1,6 @@
-// Finds nodes with the mDNS module of js-libp2p. It runs beside DNS-SD (`dns-sd.ts`), and a node
-// dials whichever hint arrives first. The packets are specified in "Multicast DNS (mDNS)",
+// Finds nodes with the mDNS module of js-libp2p, and reports each as a "hint", which is a list of
+// addresses to dial. It runs beside DNS-SD (`dns-sd.ts`), and a node dials whichever hint arrives
+// first. The packets are specified in "Multicast DNS (mDNS)",
 // https://github.com/libp2p/specs/blob/master/discovery/mdns.md.
 //
 // A "multiaddr" is an address in libp2p's notation, such as `/ip4/192.168.1.5/tcp/7946/tls/ws`.
@@ -60,7 +61,7 @@ interface RunnableService {
  */
 export class Libp2pMdns implements Discovery {
   private readonly lastAddresses = new Map<NodeId, string>();
-  private readonly answers = new TokenBucket(ANSWERS_PER_SECOND, ANSWERS_BURST);
+  private readonly answerLimit = new TokenBucket(ANSWERS_PER_SECOND, ANSWERS_BURST);
   /** Each mesh has its own service name, so we never find the nodes of other meshes. */
   private readonly serviceTag: string;
   /** The multiaddrs with which to answer the query that the library is about to handle. */
@@ -82,6 +83,8 @@ export class Libp2pMdns implements Discovery {
     this.service = service;
     service.addEventListener("peer", ({ detail }) => this.onPeer(detail, listener));
     const { result: starting, sockets } = withNewSockets(() => service.start());
+    // The library calls `getAddresses` without saying what was asked. So our listener sees each
+    // query first, and leaves the answer in `nextAnswer`.
     service.mdns?.prependListener("query", (query: QueryPacket) => {
       this.nextAnswer = this.chooseAnswer(query);
     });
@@ -89,6 +92,8 @@ export class Libp2pMdns implements Discovery {
     const counters = new Counters(this.options.log, this.options.clock);
     const warn = (detail: string) =>
       counters.warn("libp2p's mDNS received a malformed packet", detail);
+    // A forged packet could block the library's decoder, so we validate each packet first. If we
+    // haven't found the library's socket, it isn't safe to run.
     for (const socket of sockets) checkPackets(socket, warn);
 
     await starting;
@@ -142,7 +147,7 @@ export class Libp2pMdns implements Discovery {
     const { announcement, clock } = this.options;
     const { host, port } = announcement;
     if (port === undefined || questions[0]?.name !== this.serviceTag) return [];
-    if (!this.answers.take(1, clock.monotonicMs())) return [];
+    if (!this.answerLimit.take(1, clock.monotonicMs())) return [];
 
     return ownAddresses()
       .filter(({ address }) => listensAt(host, address))

@@ -2,7 +2,8 @@
 // is slow on Wi-Fi, so most of this file is about sending as few packets as possible.
 //
 // A query lists its "known answers", which are the nodes that the sender already knows, and those
-// nodes don't reply. Our query is "suppressed" (skipped) if another node has just asked the same.
+// nodes don't reply. A long list continues in follow-up packets, which have no question. Our query
+// is "suppressed" (skipped) if another node has just asked the same.
 
 import type { Answer } from "dns-packet";
 import { jittered, sample } from "#base/random";
@@ -75,7 +76,10 @@ export class Querier {
   private pauseMs: Millis = QUERY_MS_FIRST;
   private dueMs: Millis = 0;
   private suppressor: SuppressingQuery | undefined;
-  /** Since when this node has left querying to others, and its limit for that in a small office. */
+  /**
+   * When this node last sent a query itself (or started), and how long others may suppress it from
+   * then on. `mustQuery` extends that limit in a large office.
+   */
   private suppression: { readonly sinceMs: Millis; readonly limitMs: Millis } | undefined;
   private queriedMs: Millis = Number.NEGATIVE_INFINITY;
 
@@ -105,6 +109,8 @@ export class Querier {
 
     if (questions.some(({ name, type }) => type === "PTR" && lower(name) === SERVICE_TYPE)) {
       if (this.mustQuery(nowMs) || !this.knowsAll(answers)) return;
+      // Skip our query by scheduling the one after it. Remember the old schedule, in case we have
+      // to undo this.
       this.suppressor = { source, receivedMs: nowMs, dueMs: this.dueMs, pauseMs: this.pauseMs };
       this.scheduleNext();
       return;
@@ -168,12 +174,13 @@ export class Querier {
     const { clock, random, budget } = this.parts;
     const known = sample(random, this.known(), PACKETS_MAX * KNOWN_PER_PACKET);
     const packets = Math.max(1, Math.ceil(known.length / KNOWN_PER_PACKET));
-    const granted = budget.acquire(clock.monotonicMs(), packets);
+    // The rate limit may grant fewer packets than we ask for, or none.
+    const grantedPackets = budget.acquire(clock.monotonicMs(), packets);
     this.suppressor = undefined;
     this.queriedMs = clock.monotonicMs();
     this.resetSuppression();
     this.scheduleNext();
-    this.sendQuery(known.slice(0, granted * KNOWN_PER_PACKET), granted);
+    this.sendQuery(known.slice(0, grantedPackets * KNOWN_PER_PACKET), grantedPackets);
   }
 
   private sendQuery(known: readonly CachedInstance[], packets: number): void {

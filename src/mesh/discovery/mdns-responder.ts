@@ -44,6 +44,7 @@ interface PendingQuery {
 
 /** Announces this node's records on one segment, answers queries, and withdraws the records. */
 export class Responder {
+  /** The queries that are waiting for an answer, by the address of their sender. */
   private readonly pending = new Map<string, PendingQuery>();
   private cancelAnnounce: () => void = () => {};
   private cancelAnswer: (() => void) | undefined;
@@ -79,6 +80,7 @@ export class Responder {
     );
     const wanted = matching.filter((record) => !isKnown(record));
 
+    // If this packet continues a truncated query, its known answers apply to that query too.
     const earlierQuery = this.pending.get(source);
     if (earlierQuery?.isTruncated) {
       for (const record of earlierQuery.wanted)
@@ -119,10 +121,12 @@ export class Responder {
     this.close();
     if (this.records.length === 0) return done();
     const answers = this.records
-      // Leave out `_services._dns-sd._udp.local`, a record that is the same for all nodes.
+      // Two kinds of names start with "_". We withdraw our entry under our own service type, but
+      // not `_services._dns-sd._udp.local`, because the other nodes still announce that same
+      // record.
       .filter(({ name }) => name === SERVICE_TYPE || !lower(name).startsWith("_"))
       .map((record) => ({ ...record, ttl: 0 }) as Answer);
-    // The goodbye bypasses the budget, because it is our last packet and saves other nodes from
+    // The goodbye bypasses the rate limit, because it is our last packet and saves other nodes from
     // dialling us in vain.
     this.parts.sender.send({ type: "response", answers }, done);
   }

@@ -1,6 +1,6 @@
-// Wraps the `multicast-dns` library for one network segment. The wrapper drops packets that are
-// malformed or come from another segment, and reports errors instead of throwing them. This file
-// also has the rate limit for outgoing packets.
+// Wraps the `multicast-dns` library for one network segment, which is the local network behind one
+// interface. The wrapper drops packets that are malformed or come from another segment, and reports
+// errors instead of throwing them. This file also has the rate limit for outgoing packets.
 
 import { createSocket } from "node:dgram";
 import type { Packet } from "dns-packet";
@@ -63,6 +63,7 @@ export class MdnsSocket {
   ) {
     const { family, name, address } = segment;
     const socket = openSocket(family === "IPv4" ? "udp4" : "udp6");
+    // Validate each packet before the library decodes it, because forged lengths could block it.
     checkPackets(socket, (detail) => listener.rejected(detail));
     this.mdns = createMdns(
       family === "IPv4"
@@ -72,6 +73,7 @@ export class MdnsSocket {
     this.mdns.on("error", (error: Error) => this.fail(error));
     this.mdns.on("warning", (error: Error) => this.warn(error));
     this.mdns.on("query", (packet, { address: source, port }) => {
+      // Full mDNS clients send from port 5353, so any other port means a one-shot query.
       if (port !== PORT && !this.closed && isFromSegment(this.segment, source)) {
         return listener.oneShotQuery(packet, { address: source, port });
       }

@@ -124,7 +124,10 @@ function contentKind(
   }
 }
 
-/** Returns the offset just after the name that starts at `from`, or NaN if it is malformed. */
+/**
+ * Returns the offset just after the name that starts at `from`, or NaN if it is malformed. A name
+ * with a pointer ends right after that pointer. We still follow it, to check the rest of the name.
+ */
 function nameEnd(packet: Uint8Array, from: number): number {
   let offset = from;
   let end: number | undefined;

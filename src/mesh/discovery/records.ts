@@ -1,6 +1,9 @@
 // Builds and parses the DNS records that nodes exchange over mDNS. As usual in DNS-SD, a PTR record
 // lists the node as an instance of our service, an SRV record gives its host name and port, a TXT
 // record gives its ID and mesh, and an A or AAAA record gives its IP address.
+//
+// A "segment" is the local network on one interface. A "mesh tag" is a short ID of an office's
+// mesh.
 
 import { createHash } from "node:crypto";
 import type { Answer } from "dns-packet";
@@ -153,6 +156,8 @@ export function advertisedNodesIn(
       const addresses = addressesIn(hosts, server.port, segment);
       const ttlS = Math.min(TTL_S, ttlOf(text));
       const tag = pairs.get("mesh") ?? "";
+      // The host name that the node's office wants, and when that office was created. If two
+      // offices want the same name, the older one keeps it.
       const claim = { name: pairs.get("name") ?? "", sinceS: Number(pairs.get("since")) };
       if (meshTag !== ANY_MESH && tag !== meshTag)
         others.push({ tag, address: addresses[0], claim });
@@ -163,7 +168,10 @@ export function advertisedNodesIn(
   return { nodes, others, malformed };
 }
 
-/** Finds the servers in a packet's records that are in the segment's subnets. Never throws. */
+/**
+ * Finds the services of any type that a packet announces in the segment's subnets, such as the web
+ * server of a smart plug. Never throws.
+ */
 export function serversIn(
   records: readonly Answer[],
   segment: InterfaceAddress,

@@ -1,5 +1,6 @@
 // Makes a single host name, such as `watercooler.local`, resolve to any Pi that is online. Every Pi
-// serves the same dashboard, so this gives users one address with automatic failover.
+// serves the same dashboard, so this gives users one address with automatic failover. A "segment"
+// is the local network on one of this Pi's interfaces.
 
 import { networkInterfaces } from "node:os";
 import type { Answer, Question } from "dns-packet";
@@ -31,7 +32,7 @@ const REPLACE_AFTER_MS = 1_500;
 /** How long we give a Pi to tell the others about its new address, before we report a conflict. */
 const NEW_ADDRESS_MS = 10 * SECOND_MS;
 const CONFLICTS_MAX = 4;
-/** The maximum number of pending queries. One response answers all queries from port 5353. */
+/** The maximum number of questions that can be waiting for our answer. */
 const PENDING_MAX = 64;
 
 /** An address of this machine, in the form of a DNS record's type and data. */
@@ -129,8 +130,11 @@ export class SharedHost {
     for (const { name, type } of questions as readonly Question[]) {
       const asked = lower(name);
       if (!["A", "AAAA", "ANY"].includes(type as string) || !names.includes(asked)) continue;
-      if (office.isInSmallerPart() && !this.isRepeated(asked, type)) continue;
+      // A node that is cut off from at least half of the office ("in the smaller part") leaves the
+      // first query to the others, and only answers if the client has to ask again.
+      if (office.isInSmallerPart() && !this.recordAndCheckRepeat(asked, type)) continue;
 
+      // `hasShortPort` means that the dashboard is on port 80, so its URL needs no port.
       const isFirstChoice = office.hasShortPort() && !office.isInSmallerPart();
       const afterMs = turn * SPREAD_MS + (isFirstChoice ? 0 : SECOND_CHOICE_MS);
       this.answerAfter(afterMs, { name: asked, type, oneShot });
@@ -147,7 +151,7 @@ export class SharedHost {
       // A short TTL marks an answer for a shared name. A longer one means that a machine uses the
       // name as its own. We give way if that is one of our Pis, or if it had the name before us.
       if (ttlS <= SHARED_TTL_S) {
-        if (isOurs) this.answered(name);
+        if (isOurs) this.markAnswered(name);
       } else if (isOurs || !this.answeredNames.has(name)) this.giveUpName(name);
       else {
         // Correct the answer, or clients would cache the wrong address for minutes.
@@ -180,10 +184,11 @@ export class SharedHost {
   }
 
   /**
-   * Checks whether a client is repeating its query. A partitioned node may not hear the other
-   * nodes' answers, so a repeated query is its only evidence that no one has answered.
+   * Records a query, and returns whether it repeats a recent one that we could answer. A
+   * partitioned node may not hear the other nodes' answers, so a repeat is its only evidence that
+   * no one has answered.
    */
-  private isRepeated(name: string, type: string): boolean {
+  private recordAndCheckRepeat(name: string, type: string): boolean {
     if (!this.parts.addresses().some((own) => type === "ANY" || own.type === type)) return false;
     const nowMs = this.parts.clock.monotonicMs();
     const sinceMs = nowMs - (this.askedMs.get(name) ?? Number.NEGATIVE_INFINITY);
@@ -220,18 +225,18 @@ export class SharedHost {
     this.cancel ??= this.parts.timers.set(afterMs, () => this.answer());
   }
 
-  private answered(name: string): void {
+  private markAnswered(name: string): void {
     this.answeredNames.add(name);
     this.askedMs.delete(name);
-    this.drop(name);
+    this.dropPendingQuestions(name);
   }
 
   private giveUpName(name: string): void {
     this.foreignNames.set(name, this.parts.clock.monotonicMs() + FOREIGN_MS);
-    this.drop(name);
+    this.dropPendingQuestions(name);
   }
 
-  private drop(name: string): void {
+  private dropPendingQuestions(name: string): void {
     this.pending = this.pending.filter((question) => question.name !== name);
     if (this.pending.length === 0) this.close();
   }
@@ -255,6 +260,7 @@ export class SharedHost {
       );
     }
 
+    // Multicast one response for all questions, unless the rate limit allows no packet right now.
     if (budget.acquire(clock.monotonicMs()) === 0) return;
     const names = [...new Set(questions.map(({ name }) => name))];
     const answers = names.flatMap((name) =>

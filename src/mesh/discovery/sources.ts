@@ -1,5 +1,5 @@
 // The entry point of discovery. It starts all sources of hints, and presents them to the mesh
-// driver as a single `Discovery`.
+// driver as a single `Discovery`. A hint lists addresses at which another node might be reachable.
 
 import { ConfiguredPeers } from "./configured.ts";
 import type {
@@ -53,8 +53,8 @@ export class DiscoverySources implements Discovery {
   }
 
   /**
-   * Returns the state of DNS-SD, or undefined if mDNS is off. DNS-SD works on every network on
-   * which libp2p's mDNS does, so it isn't a problem if only the library can't work.
+   * Returns the state of DNS-SD, or undefined if mDNS is off. The state of libp2p's mDNS doesn't
+   * matter, because DNS-SD works on every network on which libp2p's mDNS does.
    */
   state(): DiscoveryState | undefined {
     return this.dnsSd?.state();

@@ -51,6 +51,8 @@ export class NewerSchema extends Error {}
 /**
  * Opens and checks the database at `path`. The file must exist, and must be empty if `age` is
  * "new". Throws `Damage`, `NewerSchema` or an SQLite error, and leaves nothing open in that case.
+ *
+ * `steps` are the migrations, so their number is the current schema version.
  */
 export function connect(
   path: string,
@@ -59,14 +61,21 @@ export function connect(
 ): StoreConnection {
   // Check the version before SQLite opens the file, because opening it would already write to it.
   if (age === "old" && wasMigrated(path)) refuseNewer(headerVersion(path), steps.length);
+
+  // Repair a flipped bit in the header that would make SQLite treat the file as read-only.
   repairWriteVersion(path);
+
   const db = new SQLite(path, { timeout: BUSY_MS_MAX, fileMustExist: true });
   try {
     configure(db);
     check(db);
+
+    // The schema version in the header can be corrupt too, so `repairVersion` derives it from the
+    // tables.
     const stored = schemaVersion(db);
     const version = repairVersion(db);
     updateSchema(db, version, steps);
+
     const rows = new Rows(db);
     const damage = rows.damage();
     if (damage !== undefined) throw new Damage(damage);
@@ -121,7 +130,8 @@ function refuseNewer(version: number, highest: number): void {
 
 /**
  * Checks whether the file was ever migrated beyond the first schema version. If it wasn't, a higher
- * version in its header must be a flipped bit.
+ * version in its header must be a flipped bit. Only the later migrations use `VERSIONS_TABLE`, so
+ * we search the raw bytes for that table's name.
  */
 function wasMigrated(path: string): boolean {
   const files = [path, `${path}-wal`].filter((file) => existsSync(file));

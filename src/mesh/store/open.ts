@@ -1,5 +1,6 @@
-// Opens or creates the store at startup. Other nodes hold the same data, so a corrupt database
-// isn't fatal. We set it aside, start with an empty one, and let anti-entropy refill it.
+// Opens or creates the store, which is the node's SQLite database, at startup. Other nodes hold the
+// same data, so a corrupt database isn't fatal. We set it aside and start with an empty one, which
+// the normal synchronisation with other nodes fills again.
 
 import { chmodSync, closeSync, mkdirSync, openSync, rmSync, statSync } from "node:fs";
 import { dirname } from "node:path";
@@ -40,6 +41,7 @@ export function openStore(path: string, log: Log): Result<SqliteStore, OpenFailu
   const lock = acquireLock(path);
   if (!lock.ok) {
     const { message, isHeld } = lock.error;
+    // Unless another process holds the lock, test whether the disk is to blame.
     return err({ message, disk: isHeld ? undefined : diskFailure(probeDisk(path)) });
   }
   try {
@@ -53,6 +55,7 @@ export function openStore(path: string, log: Log): Result<SqliteStore, OpenFailu
   }
 }
 
+/** Keeps "full" and "read-only". The failure "broken" stands for any other cause. */
 function diskFailure(failure: StoreFailure): OpenFailure["disk"] {
   return failure === "broken" ? undefined : failure;
 }

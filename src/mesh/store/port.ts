@@ -23,12 +23,16 @@ export interface StoredEntry {
   readonly heardWallMs: Millis;
 }
 
-/** The changes of one origin since the last commit, written atomically. */
+/**
+ * The changes to one origin's entries since the last commit, which are written atomically. An
+ * origin is the node that wrote an entry.
+ */
 export interface OriginChange {
   readonly origin: NodeId;
   /** Which writes of the origin are known, as encoded by the replica. */
   readonly coverage: string;
   readonly put: readonly StoredEntry[];
+  /** The keys of the entries to delete. */
   readonly drop: readonly string[];
 }
 
@@ -54,7 +58,9 @@ export interface Batch {
   /** Origins whose rows are all deleted. */
   readonly forget?: readonly NodeId[];
   readonly remember?: readonly RememberedPeer[];
-  /** Metadata about this node, such as its highest `incarnation`. */
+  /**
+   * Metadata about this node, such as the number of its latest series of writes (`incarnation`).
+   */
   readonly meta?: Readonly<Record<string, string>>;
   /**
    * Also wipes replaced and deleted values once the commit is durable. Use this in a batch that has

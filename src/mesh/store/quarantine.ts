@@ -19,8 +19,8 @@ export const FILE_ENDS = ["", "-wal", "-shm"] as const;
 export function quarantine(path: string): string {
   const used = usedNumbers(path);
   const newPath = quarantinePath(path, (used.at(-1) ?? 0) + 1);
-  // Move the database first. If we are interrupted, the next startup treats a WAL without a
-  // database as corruption.
+  // Move the database before its WAL. If we are interrupted, the next startup finds a WAL without a
+  // database, treats that as corruption, and sets the WAL aside too.
   for (const suffix of FILE_ENDS) {
     if (existsSync(path + suffix)) renameSync(path + suffix, newPath + suffix);
   }

@@ -87,13 +87,13 @@ export class Rows {
   /** Verifies the checksums of all rows. Returns a description of the first mismatch, if any. */
   damage(): string | undefined {
     const { origins, entries, peers, meta } = this.statements;
-    const names = new Map<number, string>();
+    const originIds = new Map<number, string>();
     for (const row of origins.iterate()) {
-      names.set(row.number, row.origin);
+      originIds.set(row.number, row.origin);
       if (row.sum !== originChecksum(row)) return "an origin's row does not match its checksum";
     }
     for (const row of entries.iterate()) {
-      const sum = entryChecksum(names.get(row.origin) ?? "", row, row.heard_wall_ms);
+      const sum = entryChecksum(originIds.get(row.origin) ?? "", row, row.heard_wall_ms);
       if (row.sum !== sum) return "an entry's row does not match its checksum";
     }
     for (const row of peers.iterate()) {
@@ -137,6 +137,8 @@ export class Rows {
 }
 
 function prepare(db: Database) {
+  // `named` gives each column an explicit alias, as in `key AS key`. Otherwise, the names in a
+  // result would come from the schema in the file, where a flipped bit could change their case.
   const select = <Row>(columns: string, from: string) =>
     db.prepare<[], Row>(`SELECT ${named(`${columns}, sum`)} FROM ${from}`);
   return {

@@ -1,6 +1,11 @@
-// The SQLite implementation of `Store`. Much of this file deals with recovery, because an SD card
-// can fill up, become read-only or be remounted while the node is running. A failed commit returns
-// an error instead of throwing, so the node keeps running from memory and can retry later.
+// The SQLite implementation of `Store`. An SD card can fill up, become read-only or be remounted
+// while the node is running. A failed commit therefore returns an error instead of throwing, so the
+// node keeps running from memory and can retry later.
+//
+// Each commit first recovers from three situations:
+// - Commits have been failing, and a different file is now at our path: we switch to that file.
+// - Otherwise, if our files were deleted or replaced, we recreate them from the open connection.
+// - An error has made the connection unusable: we reopen it.
 
 import { renameSync, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
@@ -25,6 +30,7 @@ import { quarantine } from "./quarantine.ts";
 
 export interface SqliteParts {
   readonly path: string;
+  /** The path to which a corrupt database was moved at startup, if there was one. */
   readonly movedAside: string | undefined;
   /** The lock on the store, which `close` releases. */
   readonly lock: Lock;
@@ -67,6 +73,11 @@ export class SqliteStore implements Store, Copyable {
     return this.connection.rows.load();
   }
 
+  /**
+   * Writes a batch. A "durable" commit waits for the disk, whereas a power cut can lose a "batched"
+   * one. `batch.scrub` also erases the traces of deleted data from the WAL, or from the whole
+   * "file".
+   */
   commit(batch: Batch, durability: Durability): Result<void, StoreFailure> {
     if (this.status === "closed") return err("broken");
     try {
@@ -81,7 +92,7 @@ export class SqliteStore implements Store, Copyable {
       if (removesData(batch)) this.hasDeletedDataInLog = true;
 
       const unchanged = changes === this.connection.rows.changes();
-      if (durability === "durable") this.countSync(unchanged);
+      if (durability === "durable") this.ensureSynced(unchanged);
       else this.hasUnsynced = true;
       // A commit without changes does not prove that the disk is writable.
       if (unchanged && this.failure !== undefined) this.forceWrite();
@@ -129,10 +140,10 @@ export class SqliteStore implements Store, Copyable {
   }
 
   /**
-   * Records a durable commit. SQLite doesn't sync after a transaction without changes, so we force
-   * a write if earlier commits still need to be synced.
+   * Completes and counts a durable commit. SQLite doesn't sync after a transaction without changes,
+   * so we force a write if earlier commits still need to be synced.
    */
-  private countSync(unchanged: boolean): void {
+  private ensureSynced(unchanged: boolean): void {
     if (unchanged && !this.hasUnsynced) return;
     if (unchanged) this.forceWrite();
     this.hasUnsynced = false;
@@ -152,6 +163,7 @@ export class SqliteStore implements Store, Copyable {
     });
   }
 
+  /** Runs a step that erases deleted data. A failure is logged and returned instead of thrown. */
   private wipe(step: (db: StoreConnection["db"]) => void): Result<void, StoreFailure> {
     try {
       step(this.connection.db);
@@ -251,6 +263,9 @@ export class SqliteStore implements Store, Copyable {
     return failure;
   }
 
+  /**
+   * Returns the kind of failure, and marks the connection for reopening if the error requires it.
+   */
   private classify(error: unknown): StoreFailure {
     const failure = failureOf(error, this.parts.path);
     if (invalidatesConnection(error, failure)) this.status = "invalid";

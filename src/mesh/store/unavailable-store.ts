@@ -35,6 +35,7 @@ export function openOrUnavailable(path: string, log: Log): Result<Store & Copyab
   const opened = openStore(path, log);
   if (opened.ok) return opened;
 
+  // `disk` is only set if the disk is full or read-only.
   const { message, disk } = opened.error;
   if (disk === undefined || lacksPermission(path)) return err(message);
 
@@ -61,7 +62,10 @@ function lacksPermission(path: string): boolean {
   }
 }
 
-/** Reads the store from a temporary copy, because SQLite needs write access to read a WAL. */
+/**
+ * Reads the store from a temporary copy of all its files, because SQLite needs write access even to
+ * read its write-ahead log.
+ */
 function readFromCopy(path: string): Result<Snapshot> {
   if (!FILE_ENDS.some((suffix) => existsSync(path + suffix))) return ok(EMPTY);
   let folder: string | undefined;
@@ -135,7 +139,8 @@ export class UnavailableStore implements Store, Copyable {
     if (!existsSync(dirname(this.path))) return undefined;
 
     const disk = probeDisk(this.path);
-    // `probeDisk` returns "broken" if the disk is neither full nor read-only, so it is worth a try.
+    // `probeDisk` names the cause of a failure, and falls back to "broken" if the disk is neither
+    // full nor read-only. Here, that result therefore means that the disk may have recovered.
     if (disk !== "broken") {
       this.failure = disk;
       return undefined;

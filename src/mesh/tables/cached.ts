@@ -6,8 +6,9 @@ import type { WatchedKeys } from "../protocol/replica/key-listeners.ts";
 import type { Replica } from "../protocol/replica/replica.ts";
 
 /**
- * A table, or another set of keys. LWW maps also have a revision, which shows whether a new entry
- * actually changed their rows.
+ * A table, or another set of keys. In a last-writer-wins (LWW) map, a new entry can lose to an
+ * existing one and change nothing. Such maps therefore have a revision, which only rises when their
+ * rows change.
  */
 interface Source extends WatchedKeys {
   revisionIn?(replica: Replica): number;
@@ -21,10 +22,10 @@ interface Cache<T> {
 
 /**
  * Returns a memoised version of `compute`, which only runs again after one of `tables` has changed.
- * Each replica has its own cache.
+ * Each replica (a node's copy of the data) has its own cache.
  *
- * `tables` must list everything that `compute` reads. From an LWW map, `compute` must only read
- * rows and winners, because the underlying entries can change without invalidating the cache.
+ * `tables` must list everything that `compute` reads. From an LWW map, `compute` must only read the
+ * winning values, because the underlying entries can change without invalidating the cache.
  */
 export function ofTables<T>(
   tables: readonly Source[],
@@ -37,6 +38,7 @@ export function ofTables<T>(
   const revisionsIn = (replica: Replica) =>
     lwwMaps.reduce((sum, table) => sum + (table.revisionIn?.(replica) ?? 0), 0);
 
+  // Create the cache and its listeners on the first call for each replica.
   const cacheOf = oncePer((replica: Replica) => {
     const cache: Cache<T> = { memo: undefined, mayBeStale: false };
     replica.onKeyChange(others, () => {

@@ -41,6 +41,10 @@ const WHOLE_ROW = "row";
 
 const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
 const shortText = v.pipe(v.string(), v.maxLength(64));
+/**
+ * Each edit names the write that changed the field at `path`. If the edit lost to a concurrent one,
+ * `lost` keeps the value that it had set.
+ */
 const editsSchema = v.array(
   v.object({
     origin: v.custom<NodeId>((id) => typeof id === "string" && parseNodeId(id) !== undefined),
@@ -54,6 +58,7 @@ const editsSchema = v.array(
   }),
 );
 
+/** The author of a write. In these binary records, each first argument is a field number. */
 export const attributionRecord = record({
   kind: text(1, 16),
   name: text(2, 64),
@@ -108,6 +113,7 @@ export function decodeWrite(
     author,
   };
   if (edits === undefined) return { ...write, edits };
+  // `editRow` builds the single edit which says that this write set all fields.
   if (edits === WHOLE_ROW) return { ...write, edits: editRow(write) };
 
   const parsed = v.safeParse(editsSchema, parseJson(edits));

@@ -2,11 +2,17 @@
 // set, such as targets, settings and API tokens.
 //
 // A node can only write its own entries, so each node stores its own latest write for a key.
-// Readers merge the writes from all nodes with the rule in `protocol/crdt/remove-wins-map.ts`.
-//
-// Two writes are "concurrent" if neither Pi had seen the other's write. A tombstone is a write that
-// deletes a key, and an edit is a change to one field. An entry key is a row's key with the table's
-// name in front, such as `note/lab`.
+// Readers merge the writes from all nodes into a row, with the rule in
+// `protocol/crdt/remove-wins-map.ts`. This file uses these terms:
+// - A write "replaces" the writes that its Pi had seen. `replacing` records those in the write's
+//   fields `seen` and `below`.
+// - Two writes are "concurrent" if neither Pi had seen the other's write. `concurrentWrites`
+//   returns the writes that nothing has replaced.
+// - A tombstone is a write that deletes a key.
+// - An edit records who changed one field (`editFields`) or the whole row (`editRow`).
+// - An entry key is a row's key with the table's name in front, such as `note/lab`.
+// - A write's `origin` is the Pi that made it, and `by` is the Pi that stores it. They only differ
+//   in a copy of another Pi's write.
 
 import * as v from "valibot";
 import { utf8 } from "#base/bytes/bytes";
@@ -53,8 +59,9 @@ import {
 } from "./table.ts";
 
 /**
- * The priorities of concurrent writes. In version 0.5.0, a deletion lost to a concurrent value. Its
- * deletions still do, so that an update doesn't remove a device that has been in use since.
+ * Among concurrent writes, the higher priority wins, so a deletion beats a value. A
+ * `formerDeletion` was written by version 0.5.0, in which the value won. It still loses, so that an
+ * update doesn't remove a device that has been in use since.
  */
 const PRIORITY = { formerDeletion: 0, value: 1, deletion: 2 };
 
@@ -231,7 +238,7 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
    * key has no value. The same object is returned until the row changes.
    */
   row(replica: Replica, key: K): LwwMapRow<K, V> | undefined {
-    return this.current(replica).get(this.entryKey(key))?.row;
+    return this.refreshOutcomes(replica).get(this.entryKey(key))?.row;
   }
 
   /**
@@ -239,8 +246,8 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
    * is returned until a row changes.
    */
   rows(replica: Replica): readonly LwwMapRow<K, V>[] {
-    const decided = this.current(replica);
-    const index = this.indexOf(replica);
+    const decided = this.refreshOutcomes(replica);
+    const index = this.cacheOf(replica);
     index.sorted ??= [...decided.keys()].sort().flatMap((key) => decided.get(key)?.row ?? []);
     return index.sorted;
   }
@@ -250,29 +257,29 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
    * when it restarts, but that changes no rows, so the number stays the same.
    */
   revisionIn(replica: Replica): number {
-    this.current(replica);
-    return this.indexOf(replica).revision;
+    this.refreshOutcomes(replica);
+    return this.cacheOf(replica).revision;
   }
 
   /** Returns the winning write for an entry key, even if that write is a tombstone. */
   winner(replica: Replica, entryKey: string): LwwMapWrite<K, V> | undefined {
-    return this.current(replica).get(entryKey)?.winner;
+    return this.refreshOutcomes(replica).get(entryKey)?.winner;
   }
 
   /** Returns the winning write for every key, including tombstones. */
   winners(replica: Replica): readonly LwwMapWrite<K, V>[] {
-    return [...this.current(replica).values()].map(({ winner }) => winner);
+    return [...this.refreshOutcomes(replica).values()].map(({ winner }) => winner);
   }
 
   /** Returns all writes that no other write has replaced, including those that lost. */
   writes(replica: Replica): readonly LwwMapWrite<K, V>[] {
-    const decided = [...this.current(replica).values()];
+    const decided = [...this.refreshOutcomes(replica).values()];
     return decided.flatMap(({ writes }) => writes.map(({ publicWrite }) => publicWrite));
   }
 
   /** Returns the changes that lost to concurrent ones, until their fields are changed again. */
   conflicts(replica: Replica): readonly Conflict<K>[] {
-    return [...this.current(replica).values()].flatMap(({ conflicts }) => conflicts);
+    return [...this.refreshOutcomes(replica).values()].flatMap(({ conflicts }) => conflicts);
   }
 
   /** Describes a write to this table without performing it. Omit the value to delete the key. */
@@ -311,14 +318,14 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
     const valid = this.parse(entryKey, json);
     if (!valid.ok) return valid;
 
-    // An earlier incarnation of this node may have written the key too, in an entry that we have
-    // only just received from other nodes.
+    // This node may also have written the key before it restarted, in an entry that we have only
+    // just received from other nodes. Take over such entries first.
     mesh.mergeFormerIncarnation();
     const known = this.entriesOf(replica, entryKey).flatMap((entry) => decodeWrite(entry) ?? []);
     const stamp = replica.tick(clock.wallMs());
     const write = { ...replacing(known), origin: self, by: self, stamp, author, value: json };
 
-    const before = this.current(replica).get(entryKey);
+    const before = this.refreshOutcomes(replica).get(entryKey);
     const edits = this.listEdits(before, valid.value, write, defaults);
     const encoded = this.encode(entryKey, write, edits);
     return this.write(context, key, encoded, "durable");
@@ -367,7 +374,7 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
    * only erased once a write has replaced it. Only the Pis that hold one of the two writes do this.
    */
   eraseLostValues(context: WriteContext): void {
-    for (const [entryKey, { winner, row, writes }] of [...this.current(context.replica)]) {
+    for (const [entryKey, { winner, row, writes }] of [...this.refreshOutcomes(context.replica)]) {
       if (row !== undefined || !this.isPrivate(entryKey)) continue;
 
       const hasValue = writes.some(({ value }) => value !== undefined);
@@ -386,27 +393,30 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
   }
 
   /**
-   * Copies a removed Pi's writes that haven't been replaced, including tombstones. A copy keeps the
-   * identity of its original, so a later write replaces it even if this Pi hasn't received that
-   * later write yet.
+   * Returns the entries that this Pi (`self`) must write so that a removed Pi's changes are kept.
+   * It copies the writes in that Pi's `entries` that haven't been replaced, including tombstones. A
+   * copy keeps the identity of its original, so a later write replaces it even if this Pi hasn't
+   * received that later write yet.
    */
   readonly kept = (replica: Replica, self: NodeId, entries: readonly Entry[]): ToWrite[] =>
     entries.flatMap((entry) => {
-      const removed = this.read(entry);
-      if (removed === undefined) return [];
+      const removedPiWrite = this.read(entry);
+      if (removedPiWrite === undefined) return [];
 
-      const others = this.validWrites(replica, entry.key).filter(({ by }) => by !== removed.by);
-      const candidates = concurrentWrites([...others, removed]);
-      const isAlreadyCopied = others.some((other) => isSameWrite(other, removed));
-      if (isAlreadyCopied || !candidates.includes(removed)) return [];
+      const others = this.validWrites(replica, entry.key).filter(
+        ({ by }) => by !== removedPiWrite.by,
+      );
+      const unreplaced = concurrentWrites([...others, removedPiWrite]);
+      const isAlreadyCopied = others.some((other) => isSameWrite(other, removedPiWrite));
+      if (isAlreadyCopied || !unreplaced.includes(removedPiWrite)) return [];
 
       // Store a plain copy, unless this Pi has a concurrent write of its own for the key.
       const own = others.filter(({ by }) => by === self);
-      const replaced = replacing([removed, ...own]);
-      const merging = concurrentWrites([removed, ...own]);
-      const merged = own.some((write) => candidates.includes(write)) && this.merge(merging);
+      const replaced = replacing([removedPiWrite, ...own]);
+      const merging = concurrentWrites([removedPiWrite, ...own]);
+      const merged = own.some((write) => unreplaced.includes(write)) && this.merge(merging);
       if (!merged) {
-        const copy = { ...removed, seen: replaced.seen, below: replaced.below, by: self };
+        const copy = { ...removedPiWrite, seen: replaced.seen, below: replaced.below, by: self };
         return [{ key: entry.key, value: encodeWrite(copy) }];
       }
 
@@ -493,6 +503,7 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
   }
 
   private priorityOf({ edits, publicWrite: { value } }: ValidWrite<K, V>): number {
+    // Only the writes of version 0.5.0 have no `edits`.
     if (edits === undefined) return value === undefined ? PRIORITY.formerDeletion : PRIORITY.value;
     return this.deletes(value) ? PRIORITY.deletion : PRIORITY.value;
   }
@@ -565,8 +576,8 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
   }
 
   /** Returns the outcome for each entry key. Only keys that have changed are resolved again. */
-  private current(replica: Replica): ReadonlyMap<string, MergeOutcome<K, V>> {
-    const index = this.indexOf(replica);
+  private refreshOutcomes(replica: Replica): ReadonlyMap<string, MergeOutcome<K, V>> {
+    const index = this.cacheOf(replica);
     for (const entryKey of index.changed) {
       index.changed.delete(entryKey);
       const writes = concurrentWrites(this.validWrites(replica, entryKey));
@@ -581,7 +592,8 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
     return index.decided;
   }
 
-  private readonly indexOf = oncePer((replica: Replica): RowIndex<K, V> => {
+  /** Returns a replica's cache, which is created on first use. */
+  private readonly cacheOf = oncePer((replica: Replica): RowCache<K, V> => {
     const changed = new Set([...replica.origins()].flatMap(({ keys }) => [...keys.of(this.name)]));
     replica.onKeyChange([this], (key) => changed.add(key));
     return { changed, decided: new Map(), sorted: undefined, revision: 0 };
@@ -589,7 +601,7 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
 }
 
 /** The cached rows of one replica. `changed` holds the entry keys that must be merged again. */
-interface RowIndex<K, V> {
+interface RowCache<K, V> {
   readonly changed: Set<string>;
   readonly decided: Map<string, MergeOutcome<K, V>>;
   sorted: readonly LwwMapRow<K, V>[] | undefined;

@@ -1,6 +1,9 @@
 // A single-writer table holds what each Pi reports about itself, such as its readings or its
 // connections. Every Pi writes only its own rows and can read everyone's, so there are no conflicts
 // to resolve. For data that any Pi can change, use `lww-map.ts` instead.
+//
+// A row is replicated as an encoded entry, and a deleted row as a tombstone, which is an entry
+// without a value. An `OriginState` holds all entries of one Pi, their origin.
 
 import { bytes, type Field, mapped, type RecordCodec } from "#base/bytes/tlv";
 import { keyOfNodeId, type NodeId, nodeIdOfKey } from "#base/id";
@@ -19,6 +22,10 @@ type ValueTest<V> = true | ((value: V) => boolean);
 
 type EncodedRow = Pick<Entry, "origin" | "key" | "value">;
 
+/**
+ * The options of a table. With `usesReserve`, a Pi can write to it even when its storage quota is
+ * used up. `kept` returns the copies to write when a Pi is removed, so that its rows survive.
+ */
 export interface SingleWriterTableDeclaration<K, V>
   extends TableDeclaration<K>,
     Pick<Table, "usesReserve" | "kept"> {
@@ -166,6 +173,8 @@ export class SingleWriterTable<K, V> extends KeyedTable<K> implements Table {
 
   /** Deletes this Pi's value for a key. Does nothing if it has none. */
   delete(context: WriteContext, key: K): Result<void, WriteRefusal> {
+    // Peers may have returned rows that an earlier process of this Pi wrote. Merge them first, so
+    // that the check below sees them.
     context.mesh.mergeFormerIncarnation();
     const held = context.replica.get(context.self, this.entryKey(key));
     if (held?.entry.value === undefined) return ok(undefined);

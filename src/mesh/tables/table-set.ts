@@ -16,9 +16,13 @@ import type { Table, ToWrite } from "./table.ts";
  * deleted when its Pi is removed.
  */
 export class TableSet {
+  /**
+   * Tells the replica which replaced values are private, and must therefore be erased on all Pis.
+   */
   readonly redaction: Redaction;
+  /** The last-writer-wins maps, which are the tables whose rows can be edited through any Pi. */
   readonly lwwMaps: readonly AnyLwwMap[];
-  /** The LWW maps that declare `isPrivate`. */
+  /** The LWW maps in which some keys hold a person's name or a secret. */
   readonly privateLwwMaps: readonly AnyLwwMap[];
   private readonly byName = new Map<string, Table>();
 
@@ -46,7 +50,10 @@ export class TableSet {
     return table instanceof LwwMap ? table : undefined;
   }
 
-  /** Returns the live lists that new entries affect, and how urgently they must be updated. */
+  /**
+   * Returns the live lists, such as "rooms", that dashboards must receive again because of new
+   * entries. A "routine" change may be sent with a short delay.
+   */
   changeOf(entries: readonly Entry[]): { readonly lists: Set<string>; readonly urgency: Urgency } {
     const lists = new Set(entries.flatMap(({ key }) => this.of(key)?.lists ?? []));
     const isRoutine = entries.every((entry) => this.of(entry.key)?.isRoutine?.(entry));
@@ -74,7 +81,9 @@ export class TableSet {
     return this.of(key)?.aged?.(value, ageMs) ?? value;
   }
 
-  /** Whether an entry is kept after its Pi has been removed. */
+  /**
+   * Whether an entry outlives the removal of its Pi. It does if its table can copy it with `kept`.
+   */
   survives(key: string): boolean {
     return this.of(key)?.kept !== undefined;
   }

@@ -26,10 +26,11 @@ export interface ToWrite {
 export interface Table {
   /** The table's name, which is the first part of its entries' keys. */
   readonly name: string;
-  /** The live lists to update for API clients when the table changes. */
+  /** The live lists, such as "rooms", that open dashboards receive again when the table changes. */
   readonly lists: readonly string[];
   /**
-   * Whether a full node can still write to this table. Set this if revoking access depends on it.
+   * Whether a node that has used up its storage quota can still write to this table. Set this if
+   * revoking access depends on it.
    */
   readonly usesReserve?: boolean | undefined;
   /** Whether an entry with this key can change the table's rows. */
@@ -74,6 +75,10 @@ export interface WriteContext {
   readonly replica: Replica;
   readonly mesh: {
     write(key: string, value: Uint8Array | undefined, how: Durability): Result<void, WriteFailure>;
+    /**
+     * Merges this node's writes from before a restart that other nodes have sent back. Call it
+     * before reading a value in order to change it.
+     */
     mergeFormerIncarnation(): void;
   };
   readonly clock: Pick<Clock, "wallMs">;

@@ -14,7 +14,7 @@ export class Wiper implements Service {
   private previousValues: ReadonlySet<string> = new Set();
   private isDue = false;
   private isPausing = false;
-  private cancelErasure: (() => void) | undefined;
+  private cancelLostValuesTimer: (() => void) | undefined;
 
   constructor(
     private readonly context: NodeContext,
@@ -24,8 +24,8 @@ export class Wiper implements Service {
   start(): void {
     const { mesh, replica } = this.context;
 
-    // `seen` lists the writes that a write has replaced. If there are any, we wipe now, because the
-    // previous process may have exited before it could do so.
+    // `seen` lists the writes that a write has replaced. If there are any, we wipe the files now
+    // with `mesh.erase`, because the previous process may have exited before it could do so.
     if (this.table.privateWrites(replica).some(({ seen }) => seen.length > 0)) mesh.erase("file");
     this.poll();
     mesh.onEntries((entries) => {
@@ -34,14 +34,18 @@ export class Wiper implements Service {
   }
 
   stop(): void {
-    this.cancelErasure?.();
+    this.cancelLostValuesTimer?.();
     if (this.isDue) this.context.mesh.erase("file");
   }
 
   private poll(): void {
-    // This writes entries, so it has to wait until the mesh has announced the current ones.
-    this.cancelErasure?.();
-    this.cancelErasure = this.context.timers.set(0, () => this.table.eraseLostValues(this.context));
+    // If one Pi sets a value while another deletes the row, the value can lose and yet stay stored.
+    // `eraseLostValues` deletes such a row again, which removes the value. That writes entries, so
+    // it has to wait until the mesh has finished telling its listeners about the current ones.
+    this.cancelLostValuesTimer?.();
+    this.cancelLostValuesTimer = this.context.timers.set(0, () =>
+      this.table.eraseLostValues(this.context),
+    );
 
     const values = this.table
       .privateWrites(this.context.replica)
@@ -50,16 +54,16 @@ export class Wiper implements Service {
     const current = new Set(values);
     this.isDue ||= [...this.previousValues].some((value) => !current.has(value));
     this.previousValues = current;
-    if (!this.isPausing) this.wipe();
+    if (!this.isPausing) this.wipeIfDue();
   }
 
   /** Wipes the files if a wipe is due. We can ignore failures, because the mesh retries them. */
-  private wipe(): void {
+  private wipeIfDue(): void {
     // Every wipe starts a pause. The pause ends when the timer finds that no further wipe is due.
     this.isPausing = this.isDue;
     if (!this.isDue) return;
     this.isDue = false;
     this.context.mesh.erase("file");
-    this.context.timers.set(PAUSE_MS, () => this.wipe());
+    this.context.timers.set(PAUSE_MS, () => this.wipeIfDue());
   }
 }

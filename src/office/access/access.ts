@@ -82,15 +82,15 @@ export class Access {
 
   private async change(caller: Caller, changes: readonly Change[]): Promise<void> {
     const { context } = this;
-    // Nothing is awaited for an administrator, so no other request can come between an operation's
-    // own checks and its write.
+    // Look up the phone or laptop that sent the request. We skip this `await` for an administrator,
+    // so that no other request can come between an operation's own checks and its write.
     const host = caller.role === "admin" ? undefined : await caller.host();
     // Take in what this Pi wrote before its last restart, so that the checks below see it.
     context.mesh.mergeFormerIncarnation();
     const requester = this.requesterOf(caller, host);
 
     if (requester.kind === "visitor") {
-      // "machine" means a program on this Pi, which has no per-host limit.
+      // Rate-limit visitors. "machine" means a program on this Pi, which has no per-host limit.
       const clientKey = caller.from === "machine" ? undefined : caller.clientKey;
       const from = { clientKey, owner: host?.owner };
       if (!this.limits.take(changes.length, from, context.clock.monotonicMs())) {

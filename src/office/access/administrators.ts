@@ -159,8 +159,9 @@ export const administratorOperations: readonly Operation<{
       // The account may have been removed in the meantime, and must not get a hash again.
       requireAdministrator(context.replica, id);
 
-      // Setting someone else's password is recorded as a reset. Changing your own keeps the last
-      // such record, because whoever reset the password could have signed in with it.
+      // Setting someone else's password is recorded as a reset. Changing your own keeps that
+      // record. Otherwise, whoever reset it could sign in as you, and erase the record by changing
+      // it again.
       const reset = isOwnPassword
         ? findLastReset(context.replica, id)
         : {
@@ -168,6 +169,7 @@ export const administratorOperations: readonly Operation<{
             resetAdministrator: caller.administrator,
             resetMs: officeNowMs(context),
           };
+      // Sessions refer to the password's ID, so a new ID signs the administrator out everywhere.
       await caller.change([passwordTable.change(id, { id: newId(context), hash, ...reset })]);
     },
   }),
@@ -198,6 +200,8 @@ export const administratorOperations: readonly Operation<{
 
       const kept = query.keep?.split(",") ?? [];
       await caller.change([
+        // The list is also stored for each removing Pi, so that a concurrent removal on another Pi
+        // can't replace it with a more generous one.
         keptAccessTable.change({ administrator: id, remover: self }, kept),
         removedAdministratorTable.change(id, { name, kept }),
         // A change without a value deletes the row.

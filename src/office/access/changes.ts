@@ -1,5 +1,8 @@
-// Checks and stores the changes of a request. This is the only place that authorises a change:
-// other Pis accept the resulting entries like any others, and never look at the author's rights.
+// Checks and stores the changes of a request. A change sets or deletes one row of a
+// last-writer-wins (LWW) map, such as a room's target or a device's settings.
+//
+// This is the only place that authorises a change: other Pis accept the resulting entries like any
+// others, and never look at the author's rights.
 
 import type { Change } from "#base/change";
 import { refusal } from "#base/problems/refusals";
@@ -19,7 +22,7 @@ interface PreparedChange extends Change {
   readonly table: AnyLwwMap;
   /** The row's parsed key and value. The value is undefined for a deletion. */
   readonly written: Written<unknown, unknown>;
-  /** The result of `Feature.defaultsOf`, from before any change of the request was stored. */
+  /** The result of `findDefaults`, from before any change of the request was stored. */
   readonly defaults: unknown;
 }
 
@@ -90,6 +93,8 @@ export function storeChanges(
     const saved = mesh.writeTogether(() => rest.forEach(store));
     if (!saved.ok) orRefuse(err(explainWriteFailure(saved.error)));
   } finally {
+    // This isn't a transaction. The changes before a failure stay in effect, so they are logged
+    // too.
     recordEvents(context, describeChanges(context, stored, requester, author));
   }
 }
@@ -107,7 +112,11 @@ function prepareChange(context: FeatureContext, { key, value }: Change): Prepare
   return { table, key, value, written, defaults: findDefaults(context, key) };
 }
 
-/** Returns the fields that a thing has without a row of its own. See `Feature.defaultsOf`. */
+/**
+ * Returns the current fields of something that exists without a stored row, such as a sensor that a
+ * Pi has added automatically. Returns undefined for any other key. Knowing these fields lets the
+ * table merge the first edits from two Pis, instead of treating them as competing creations.
+ */
 export function findDefaults({ features }: FeatureContext, entryKey: string): unknown {
   return [...features]
     .map(([declared, feature]) => declared.defaultsOf?.(entryKey, feature))

@@ -61,10 +61,12 @@ export function creationBy(context: FeatureContext, creator: Partial<Rights>): C
 }
 
 /**
- * Whether an API token or a join code was revoked when the administrator who is responsible for it
- * was removed. We check this on every use, so that it also covers tokens that the removing Pi
- * hadn't received yet. If several Pis removed the administrator concurrently, a token only keeps
- * working if all of them kept it.
+ * Whether an API token or a join code was revoked because its creator was removed. Removing an
+ * administrator revokes all of theirs, except those that were explicitly kept.
+ *
+ * We check this on every use, so that it also covers tokens that the removing Pi hadn't received
+ * yet. If several Pis removed the administrator concurrently, a token only keeps working if all of
+ * them kept it.
  */
 export function isRevokedWithCreator(replica: Replica, id: string, created: Creation): boolean {
   if (created.administrator === undefined) return false;
@@ -78,7 +80,8 @@ export function isRevokedWithCreator(replica: Replica, id: string, created: Crea
     .filter(({ key }) => key.administrator === created.administrator);
   if (lists.length > 0) return lists.some(({ value }) => !value.includes(id));
 
-  // Version 0.5.0 wrote no such list, and let a kept token create more in its creator's name.
+  // Version 0.5.0 listed the IDs in the removal itself. It also let a kept token create further
+  // tokens, so those keep working too.
   const lineage = [id, ...listAncestors(replica, created)];
   return !lineage.some((candidate) => removal.kept.includes(candidate));
 }

@@ -18,6 +18,7 @@ export const accessFeature: Feature<Access> = {
   tables: ACCESS_TABLES,
   schemas,
   operations: accessOperations,
+  // Deleting a room also revokes the API tokens that are limited to that room.
   impliedChanges: (changes, { context }) => revokeRoomTokens(changes, context.replica),
   problems: (_, context) => accessProblems(context),
   create: (context) => new Access(context),

@@ -1,5 +1,6 @@
 // Collects the API operations of the access feature, and declares those for the caller's identity,
-// the first setup and the audit log.
+// the first setup and the audit log. An operation's `needs` is the permission that it requires, and
+// `answers` documents its status codes.
 
 import { seesPeople } from "#base/problems/audience";
 import { audienceOf, meets } from "#feature/caller";
@@ -57,9 +58,14 @@ export const accessOperations: readonly Operation<Access>[] = [
   }),
 ];
 
+/**
+ * Describes the caller and the office. Anyone can request this, so some fields are only filled in
+ * if the caller has (`meets`) a permission.
+ */
 function accessDocument({ caller, context }: Call, access: Access): AccessDocument {
   const { kind, role, name, room, floor, building, expiresMs } = caller;
   const id = kind === "administrator" ? caller.administrator : caller.credential;
+  // "root" means a command on the Pi itself, which connects through the local socket file.
   const setupLink = meets(caller, "root") ? access.setup.link() : undefined;
   return {
     office: context.meshId,

@@ -102,8 +102,9 @@ export class PasswordChecks {
   }
 
   /**
-   * Returns the candidate that has this password, or undefined. Without candidates it takes just as
-   * long, so that a wrong name looks like a wrong password. Throws `Refused` with 429.
+   * Checks an attempt against `candidates`, the accounts with its name. Returns the one that has
+   * this password, or undefined. Without candidates it takes just as long, so that a wrong name
+   * looks like a wrong password. Throws `Refused` with 429 after too many attempts.
    */
   async find<Candidate extends { readonly hash: string }>(
     attempt: { readonly name: string; readonly password: string },
@@ -134,6 +135,7 @@ export class PasswordChecks {
       return undefined;
     }
 
+    // A correct password resets the limits of both the address and the account.
     this.addresses.delete(clientKey);
     this.accounts.delete(name);
     return found;

@@ -50,8 +50,10 @@ export function accessProblems(context: FeatureContext): readonly Problem[] {
 
 /**
  * Whether newly granted access should raise an alert. It should if it is recent, and an existing
- * administrator might not know about it. If an API token granted the access, that includes the
- * token's creator, because someone else may be using the token.
+ * administrator might not know about it.
+ *
+ * If Nora is the only administrator and adds Bea herself, there is no alert. If Nora's API token
+ * adds Bea, there is one, because someone else may be using that token.
  */
 export function deservesAlert(
   context: FeatureContext,

@@ -20,19 +20,25 @@ const ROW_BYTES = 512;
 /** Once this fraction of a Pi's storage is used, the rest is reserved for administrators. */
 const FILLED_MAX = 0.85;
 
+/** Returns the author and size of an entry. Each entry is only decoded once. */
 const summariseWrite = oncePer((entry: Entry) => {
   const write = decodeWrite(entry);
   return { author: write?.author, bytes: write?.value?.length ?? 0 };
 });
 
-/** Throws `Refused` if an author would exceed their quota. A change that adds nothing passes. */
+/**
+ * Throws `Refused` if the changes would take an author over their quota, or if this Pi is nearly
+ * full. An author who is already over their quota can still make changes that need no more rows.
+ */
 export function checkQuota(context: NodeContext, author: Author, changes: readonly Change[]): void {
   const { mesh, replica, self, counters } = context;
   const ownState = replica.state(self);
+  // Each token has its own `id`. Visitors have none, so they all match each other.
   const sharesQuota = (other: Attribution | undefined) =>
     other?.kind === author.kind && other.id === author.id;
 
-  // Collect the size in bytes of each row on this Pi that counts towards the author's quota.
+  // Collect the size in bytes of each row on this Pi that counts towards the author's quota. Only
+  // the tables that people edit (LWW maps) record an author.
   const sizes = new Map<string, number>();
   for (const { entry } of ownState?.held.values() ?? []) {
     const write = mesh.tables.lwwMapOf(entry.key) && summariseWrite(entry);
@@ -52,6 +58,7 @@ export function checkQuota(context: NodeContext, author: Author, changes: readon
   const rowsMax = isToken ? TOKEN_ROWS_MAX : VISITOR_ROWS_MAX;
   if (countRows(sizes) <= Math.max(rowsBefore, rowsMax)) return;
 
+  // Also show the full quota among the office's problems.
   counters.reached(fault(isToken ? "token-quota-full" : "visitor-quota-full"));
   throw new Refused(507, refusal(isToken ? "token-quota" : "visitor-quota"));
 }

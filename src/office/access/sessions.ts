@@ -38,11 +38,15 @@ const LONG_SESSION_MS = 30 * DAY_MS;
 
 const SOURCES = [sessionTable, passwordTable, administratorTable, removedAdministratorTable];
 
-/** The sessions that belong to the current password of a current administrator. */
+/**
+ * Returns the sessions that belong to the current password of a current administrator. The result
+ * is cached until one of the `SOURCES` changes.
+ */
 const storedSessions = ofTables(SOURCES, (replica) => {
   const names = new Map(currentAdministrators(replica).map(({ key, value }) => [key, value.name]));
 
-  // Two Pis may have chosen the same slot at the same time. Both sessions are valid then.
+  // Two Pis may have chosen the same slot at the same time. Both sessions are valid then, so we
+  // read all `writes` instead of only the winner of each slot.
   return sessionTable.writes(replica).flatMap(({ key, value }) => {
     const name = names.get(key.administrator);
     const password = passwordTable.get(replica, key.administrator);

@@ -61,6 +61,7 @@ export class FirstSetup implements Service {
     const created = creationBy(context, { name });
     const requester = { kind: "administrator", role: "admin", host: undefined } as const;
 
+    // The setup form also asks what visitors may do and see. Store these settings with the account.
     const { visitors, people_and_hosts } = request;
     const access = { ...(visitors && { visitors }), ...(people_and_hosts && { people_and_hosts }) };
     const settings = settingsDocument(context.replica, "administrator");
@@ -72,6 +73,7 @@ export class FirstSetup implements Service {
     const author = { kind: "administrator", name, id } as const;
     storeChanges(context, prepareChanges(context, changes, requester), requester, author);
 
+    // A session refers to the ID of the password that started it.
     const password = passwordTable.get(context.replica, id)?.id ?? "";
     return startSession(context, { administrator: id, password }, SESSION_MS, address);
   }

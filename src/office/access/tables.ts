@@ -91,7 +91,9 @@ export const sessionTable = lwwMap({
   key: keyOfParts({ administrator: idKey, slot: numberKey(SESSION_SLOTS - 1) }),
   schema: v.object({
     id,
+    /** The hash of the session's secret. */
     sha256,
+    /** The ID of the password with which the administrator signed in. */
     password: id,
     createdMs: wallMs,
     expiresMs: wallMs,
@@ -172,7 +174,8 @@ export const removedAdministratorTable = lwwMap({
   schema: v.object({
     name: accountName,
     /**
-     * The ids of this person's API tokens and join codes that were not revoked with the account.
+     * The IDs of this person's API tokens and join codes that weren't revoked with the account.
+     * This only decides for removals by version 0.5.0, which didn't write `keptAccessTable`.
      */
     kept: v.array(v.string()),
   }),

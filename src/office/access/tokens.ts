@@ -74,11 +74,12 @@ export function tokenRights(context: FeatureContext, id: string, bearer: string)
     }
   }
 
-  // A token that was kept when its creator was removed no longer acts in their name. Otherwise,
-  // everything that the token creates would be revoked at once.
-  const isKept =
+  // Removing an administrator revokes their tokens, except those that were explicitly kept. This
+  // token isn't revoked, so if its creator was removed, it was kept. It then no longer acts in
+  // their name, or everything that it creates would be revoked at once.
+  const isCreatorRemoved =
     created.administrator && removedAdministratorTable.get(replica, created.administrator);
-  const administrator = isKept ? undefined : created.administrator;
+  const administrator = isCreatorRemoved ? undefined : created.administrator;
   return ok({
     kind: "token",
     role,

@@ -1,6 +1,6 @@
-// Rate-limits the changes that visitors make. Each host has a limit of its own, and all
-// unregistered hosts also share a limit. So a flood from made-up addresses is contained, and
-// doesn't block registered phones.
+// Rate-limits the changes made by visitors, who are users that haven't signed in. Each host has a
+// limit of its own, and all unregistered hosts also share a limit. So a flood from made-up
+// addresses is contained, and doesn't block registered phones.
 
 import { setNewest } from "#base/set-newest";
 import type { Millis } from "#base/time/time";
@@ -22,7 +22,7 @@ interface LimitedVisitor {
 }
 
 export class VisitorLimits {
-  private readonly unknown = new TokenBucket(UNKNOWN_PER_SECOND, UNKNOWN_BURST);
+  private readonly unregisteredHosts = new TokenBucket(UNKNOWN_PER_SECOND, UNKNOWN_BURST);
   /** Each host's bucket by client key, ordered by the time of the host's last change. */
   private readonly hosts = new Map<string, TokenBucket>();
 
@@ -34,6 +34,6 @@ export class VisitorLimits {
       setNewest(this.hosts, clientKey, bucket, HOSTS_MAX);
       if (!bucket.take(count, nowMs)) return false;
     }
-    return from.owner !== undefined || this.unknown.take(count, nowMs);
+    return from.owner !== undefined || this.unregisteredHosts.take(count, nowMs);
   }
 }

@@ -28,8 +28,9 @@ export const alertsFeature: Feature<Alerts> = {
       read: (alerts: Alerts) => alerts.list(),
       keyOf: ({ id }) => id,
       isFor: (reader, alert) => isShownTo(reader, alert),
-      // Rooms are omitted, because they change too often for a list that checks every device. The
-      // periodic refresh picks up their changes.
+      // The alerts are recomputed for dashboards whenever one of these lists changes. "rooms" is
+      // left out, because it changes too often, and each computation checks every device. A refresh
+      // every few seconds picks up those changes instead.
       changesWith: ["nodes", "actuators", "bookings"],
     }),
   ],

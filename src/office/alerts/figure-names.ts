@@ -15,7 +15,9 @@ export function withNames(problem: Problem, { replica, use }: FeatureContext): P
 
   const rooms = room === undefined ? [] : use(roomsFeature).known();
   const known = rooms.find((candidate) => candidate.room === room);
+  // A room only has a `label`, such as "Kitchen (Boston)", if another room has the same name.
   const roomName = known?.label ?? known?.name;
+  // The figure may be a sensor's key, which starts with the ID of the sensor's device.
   const deviceName = officeDevices(replica).get(deviceOfSensor(String(device ?? "")))?.name;
 
   const figures = {

@@ -1,6 +1,9 @@
-// Combines the alerts of rules with those of Watercooler's own checks, and adds their start times
-// and silences. The checks of a room need the room to be computed, so they only run for a reader,
-// for notifications, and while this Pi is recording one of their alerts.
+// Lists the office's alerts, with their start times and silences. They have three sources: rules
+// such as "CO₂ above 1,000 ppm", the problems that features report, and the checks of each room.
+//
+// Checking a room requires computing its state, so the `list` methods differ in which rooms they
+// check. Listing also has a side effect: `recorder.note` remembers when each alert was first seen.
+// Only `recorder.record` writes starts and ends to the history.
 
 import { groupBy } from "#base/group-by";
 import type { Audience } from "#base/problems/audience";
@@ -38,6 +41,7 @@ export const EVALUATION_INTERVAL_MS = 8 * SECOND_MS;
 const RECENT_MS = 2 * MINUTE_MS;
 
 export class Alerts implements Service {
+  /** Holds back faults until they have lasted long enough to deserve an alert. */
   private readonly transientFaults = new TransientFaults();
   /** The office's settings at the last poll. */
   private settings: object | undefined;
@@ -49,6 +53,7 @@ export class Alerts implements Service {
     this.rules = new RuleWatch(context, () => this.recordRules());
     this.recorder = new AlertRecorder(
       context,
+      // An alert only counts as over if this Pi would know if it were still firing (`canTell`).
       ({ subject, type }) => this.subject(subject.kind, subject.id)?.canTell(type) ?? true,
     );
   }
@@ -105,16 +110,19 @@ export class Alerts implements Service {
     return resolvedEpisodes(this.context.replica).find(({ alert }) => alert.id === id)?.alert;
   }
 
-  /** See `RuleWatch.isStillWatched`. */
+  /** Whether the rule that raised an alert still exists, and still checks that sensor. */
   isStillWatched(alert: Problem): boolean {
     return this.rules.isStillWatched(alert);
   }
 
-  /** See `RuleWatch.hasBreach`. */
+  /**
+   * Whether the value behind an alert is still outside its rule's limits, even if it isn't firing.
+   */
   hasBreach(id: string): boolean {
     return this.rules.hasBreach(id);
   }
 
+  /** Returns the alerts that rules are raising, and updates `recent` with them. */
   private findRuleAlerts(): readonly Problem[] {
     const nowMs = this.context.clock.monotonicMs();
     const alerts = this.rules.list();
@@ -134,6 +142,7 @@ export class Alerts implements Service {
   }
 
   private recordAll(): void {
+    // Only check the rooms that have an alert whose start or end this Pi may have to record.
     const rooms = this.recorder
       .listFollowed()
       .filter((alert) => alert.subject.kind === "room" && !isOfType(alert, "rule"))
@@ -163,6 +172,8 @@ export class Alerts implements Service {
       ...transientFaults.lastingInRooms(found, listed, context.clock.monotonicMs()),
     ];
 
+    // `inOrder` removes duplicates and sorts. It runs twice, because the order depends on the
+    // causes.
     const alerts = inOrder(withKnownCauses(inOrder(all))).map((problem) =>
       withNames(problem, context),
     );
@@ -246,13 +257,13 @@ export class Alerts implements Service {
  */
 function withKnownCauses(problems: readonly Problem[]): readonly Problem[] {
   const causes = new Map(problems.map(({ id, cause }) => [id, cause]));
-  const possibleCauses = new Set(problems.filter(spoilsValues).map(({ id }) => id));
+  const validCauseIds = new Set(problems.filter(spoilsValues).map(({ id }) => id));
   const rootOf = (id: string) => {
     // The loop also visits the causes that it adds. Using a set makes it stop at a cycle.
     const chain = new Set([id]);
     for (const link of chain) {
       const cause = causes.get(link);
-      if (cause !== undefined && possibleCauses.has(cause)) chain.add(cause);
+      if (cause !== undefined && validCauseIds.has(cause)) chain.add(cause);
     }
     return [...chain].at(-1) ?? id;
   };

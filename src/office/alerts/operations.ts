@@ -1,4 +1,5 @@
 // The API operations that list current and resolved alerts, and that manage silences.
+// `listOperations` declares two routes: one for the list, and one for a single `item`.
 
 import * as v from "valibot";
 import { cutToBytes } from "#base/bytes/bytes";
@@ -107,6 +108,7 @@ export const alertOperations: readonly Operation<Alerts>[] = [
     answers: { 404: NOT_SILENCED },
     async run({ params: { alert }, caller, context }) {
       requireSilence(context, alert);
+      // A change without a value deletes the row. Its key is a hash of the alert's ID.
       await caller.change([silenceTable.change(shortenAlertId(context, alert))]);
     },
   }),
@@ -114,6 +116,7 @@ export const alertOperations: readonly Operation<Alerts>[] = [
 
 function listResolved(context: FeatureContext): readonly ResolvedAlertDocument[] {
   return resolvedEpisodes(context.replica).map(({ alert, startMs, endMs }) => ({
+    // The same alert can fire many times, so each occurrence ("episode") needs its own ID.
     episode: `${shortenAlertId(context, alert.id)}-${startMs}`,
     ...alert,
     started_at: instant(startMs),

@@ -18,6 +18,7 @@ import { roomsFeature } from "../rooms/feature.ts";
 
 export interface SubjectState {
   readonly subject: ProblemSubject;
+  /** The key of the subject's room, or "" if it has none. */
   readonly room: string;
   /** Whether this Pi would know if the subject still had a problem of this type. */
   canTell(type: string): boolean;
@@ -34,7 +35,7 @@ const FINDERS: Readonly<Record<SubjectKind, Finder>> = {
   calendar: calendarState,
 };
 
-/** Returns a subject's state, or undefined if it doesn't exist. No room views are computed. */
+/** Returns a subject's state, or undefined if it doesn't exist. */
 export function subjectState(
   context: FeatureContext,
   kind: string,
@@ -45,6 +46,8 @@ export function subjectState(
 }
 
 function officeState({ use }: FeatureContext): SubjectState {
+  // A Pi that reaches at most half of the office, as in a network partition, may be missing
+  // problems.
   return { subject: THE_OFFICE, room: "", canTell: () => !use(nodesFeature).isInSmallerPart() };
 }
 
@@ -73,7 +76,8 @@ function deviceState({ use, replica }: FeatureContext, id: string): SubjectState
   if (document === undefined) return undefined;
 
   const { room, role, state, battery } = document;
-  // After a restart, a Pi takes a while to notice that a sensor is still silent.
+  // After a restart, a sensor's state is "ok" until its Pi notices that it is still silent. So we
+  // also require evidence, in the form of a battery level or a fresh reading.
   const isReporting = (type: string) => {
     if (type === "battery-low") return battery !== undefined;
     if (role === "actuator") return true;

@@ -16,12 +16,13 @@ import type { ToWrite } from "#mesh/tables/table";
 import { declareFaultRecord } from "../nodes/fault-record.ts";
 import { silenceNote } from "./schemas.ts";
 
-/** The most episodes that one Pi can store. Slots are reused, which bounds the number of keys. */
+/** Each Pi stores its episodes under reusable keys from 0 to 799, which are called slots. */
 const SLOTS = 800;
 const FIGURES_MAX = 8;
 export const ID_BYTES_MAX = 500;
 export const NAME_BYTES_MAX = 300;
 
+/** A binary record. Each field's first argument is its field number, as in Protocol Buffers. */
 const episodeRecord = record({
   id: text(1, ID_BYTES_MAX),
   fault: nested(2, declareFaultRecord(FIGURES_MAX)),
@@ -79,7 +80,10 @@ export function findFreeSlots(replica: Replica, pi: NodeId): number[] {
   return Array.from({ length: SLOTS }, (_, slot) => slot).filter((slot) => !used.has(slot));
 }
 
-/** Keeps the history when the Pi that recorded it is removed. */
+/**
+ * Returns the writes that copy a removed Pi's episodes into this Pi's free slots. It skips the
+ * episodes that a remaining Pi already has, and drops those that don't fit.
+ */
 function copyEpisodes(replica: Replica, self: NodeId, removed: readonly Entry[]): ToWrite[] {
   const identify = ({ id, startMs, endMs }: EpisodeRecord) => `${startMs} ${endMs} ${id}`;
   const leaving = new Set(removed.map(({ origin }) => origin));

@@ -1,6 +1,8 @@
 // Keeps transient faults out of the list of alerts. On ordinary Wi-Fi, requests get lost and Pis
 // drop out for half a minute, and nobody needs to act on that. So a connection problem is only
-// listed once it has lasted for `TRANSIENT_MS`.
+// listed once it has lasted for `TRANSIENT_MS` (45 s). There are two ways to measure this:
+// - Most problems have no start time, so `lasting` adds up the time between its calls ("polls").
+// - A room's problems, such as stale values, have a start time, which `lastingInRooms` uses.
 
 import { isOfType } from "#base/problems/fault";
 import type { Problem } from "#base/problems/problem";
@@ -9,8 +11,9 @@ import { type Millis, SECOND_MS } from "#base/time/time";
 import type { RoomProblem } from "../thermostats/room-problems.ts";
 
 /**
- * A shorter gap doesn't end a problem. When a Pi takes over a broken plug, for example, the problem
- * disappears until that Pi has tried to reach the plug.
+ * A problem that disappears for less than this isn't over. When a Pi takes over a broken plug, for
+ * example, the problem disappears until that Pi has tried to reach the plug. A longer pause than
+ * this between two polls means that this Pi was frozen.
  */
 const GAP_MS = 25 * SECOND_MS;
 
@@ -22,7 +25,7 @@ export class TransientFaults {
   private readonly listedInRooms = new Map<string, Millis>();
   /** The room problems that the last check found, but that were too recent to be listed. */
   private readonly heldBack = new Set<string>();
-  private polledMs: Millis = -Infinity;
+  private lastPollMs: Millis = -Infinity;
   /** When this Pi started, or last resumed after being frozen. */
   private awakeSinceMs: Millis = -Infinity;
   private settingsChangedMs: Millis = -Infinity;
@@ -39,14 +42,14 @@ export class TransientFaults {
   lasting(found: readonly Problem[], nowMs: Millis): readonly Problem[] {
     // Forget the problems that the last poll didn't find, once they have been gone for `GAP_MS`.
     for (const [key, { seenMs }] of this.timings) {
-      if (seenMs < this.polledMs && nowMs - seenMs > GAP_MS) this.timings.delete(key);
+      if (seenMs < this.lastPollMs && nowMs - seenMs > GAP_MS) this.timings.delete(key);
     }
 
     const idsToList = new Set(
-      found.filter((problem) => this.track(problem, nowMs)).map(({ id }) => id),
+      found.filter((problem) => this.updateTiming(problem, nowMs)).map(({ id }) => id),
     );
-    if (nowMs - this.polledMs > GAP_MS) this.awakeSinceMs = nowMs;
-    this.polledMs = nowMs;
+    if (nowMs - this.lastPollMs > GAP_MS) this.awakeSinceMs = nowMs;
+    this.lastPollMs = nowMs;
 
     return found.filter(({ id }) => idsToList.has(id));
   }
@@ -68,6 +71,7 @@ export class TransientFaults {
     const causes = new Set(listed.map(({ id }) => id));
     this.heldBack.clear();
     return found.flatMap(({ problem, sinceMs }) => {
+      // Only count the time in which this Pi was running. Once listed, a problem stays listed.
       const hasLasted = nowMs - Math.max(sinceMs, this.awakeSinceMs) >= TRANSIENT_MS;
       if (hasLasted || listedInRooms.has(problem.id)) listedInRooms.set(problem.id, nowMs);
 
@@ -86,21 +90,22 @@ export class TransientFaults {
   }
 
   /** Adds the time since the last poll, and returns whether to list the problem. */
-  private track(problem: Problem, nowMs: Millis): boolean {
+  private updateTiming(problem: Problem, nowMs: Millis): boolean {
     const { mayBeTransient, settingsPage } = rulesOf(problem.type);
     if (!mayBeTransient) return true;
 
     const key = timerKey(problem);
     const timing = this.timings.get(key) ?? { lastedMs: 0, seenMs: nowMs };
     // The problem has returned if it was found earlier, but not by the previous poll.
-    const hasReturned = timing.seenMs < this.polledMs;
+    const hasReturned = timing.seenMs < this.lastPollMs;
 
     // Limit the added time, because a Pi that was frozen doesn't know what happened meanwhile.
     if (!hasReturned) timing.lastedMs += Math.min(GAP_MS, nowMs - timing.seenMs);
+
     // A problem that returns is timed from zero again, unless it was already listed or is about a
     // device. Only devices move between Pis, which interrupts their problems.
-    const addsUp = problem.subject.kind === "device" || timing.lastedMs >= TRANSIENT_MS;
-    if (hasReturned && !addsUp) timing.lastedMs = 0;
+    const keepsEarlierTime = problem.subject.kind === "device" || timing.lastedMs >= TRANSIENT_MS;
+    if (hasReturned && !keepsEarlierTime) timing.lastedMs = 0;
 
     // A problem that depends on settings is listed at once if the settings have just changed.
     if (settingsPage && nowMs - this.settingsChangedMs < TRANSIENT_MS)

@@ -5,7 +5,11 @@ import { isOfType } from "#base/problems/fault";
 import { isFor } from "#base/problems/order";
 import type { Problem } from "#base/problems/problem";
 
-/** Whether a reader may know that an alert exists. */
+/**
+ * Whether a reader may know that an alert exists. Each alert has an audience, which `isFor` checks.
+ * A "restricted" reader is one from whom the office hides people and hosts. They see the same
+ * alerts as "users", apart from those that would reveal a host.
+ */
 export function isShownTo(reader: Audience, alert: Problem): boolean {
   if (reader !== "restricted") return isFor(reader, alert);
 

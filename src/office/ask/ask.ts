@@ -1,6 +1,9 @@
 // Answers questions in natural language. `reading/` parses a question into an intent, `answers/`
-// writes the answer for that intent, and `languages/` has the vocabulary of each language.
-// Answering a question never stores or changes anything.
+// writes the answer for that intent, and `languages/` has the vocabulary of each language. The
+// question's words become "terms" with tags for their meanings, which `is(term, tag)` checks.
+//
+// Answering a question never stores or changes anything. For a request such as "set the lab to 22",
+// the answer only describes the change, which the client can then make.
 
 import { seconds } from "#feature/fields";
 import { answerActuator, answerSwitch } from "./answers/actuators.ts";
@@ -54,7 +57,8 @@ export async function answerQuestion(
     ? await linesInScope(office, phrasing, parsed)
     : await answerIntent(office, phrasing, intent);
 
-  // Collect the age and the sources of the data. The text only mentions them if it was asked to.
+  // Collect the age of the data, and the Pis that it came from. The text only mentions them if the
+  // question asks for the source.
   const ages = lines.flatMap(({ ageMs }) => ageMs ?? []);
   const ageMs = ages.length > 0 ? Math.max(...ages) : undefined;
   const sources = [...new Set(lines.flatMap((line) => line.sources ?? []))];
@@ -67,9 +71,11 @@ export async function answerQuestion(
   const suggestions = isAnswered ? [] : parser.suggest(parsed);
   const [firstLine] = lines;
   const proposedChange = firstLine?.target ?? firstLine?.thermostat ?? firstLine?.alternative;
+  // This text tells the asker to sign in, or to get a share link.
   if (office.isReadOnly && proposedChange) texts.push(phrasing.text("needsLink"));
 
-  // Answers only cover today's bookings, so they always link to the page that has the others.
+  // An incomplete answer links to the dashboard. Answers about bookings always count as incomplete,
+  // because they only cover today.
   const isComplete = isAnswered && !phrasing.hasOmissions && intent.type !== "bookings";
   const link = isComplete ? undefined : chooseLink(terms, office, phrasing);
 

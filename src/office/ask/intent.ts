@@ -31,10 +31,13 @@ export interface NamedActuator {
   readonly actuatorKind?: ActuatorKind | undefined;
 }
 
-/** The meaning of a question. Limits are in the unit of their kind. */
+/**
+ * The meaning of a question. Limits are in the unit of their kind. `isYesNo` marks a question whose
+ * answer should begin with yes or no.
+ */
 export type Intent =
   | { readonly type: "help" | "greeting" | "thanks" }
-  /** A command that no template allows, or a question about the future. */
+  /** A command that isn't in one of the accepted wordings, or a question about the future. */
   | { readonly type: "refusal" }
   /** A question that wasn't understood. `words` lists those that aren't in any vocabulary. */
   | { readonly type: "unknown"; readonly words: readonly string[] }
@@ -56,6 +59,7 @@ export type Intent =
       readonly kinds?: readonly Kind[];
       readonly isRated?: boolean;
     }
+  /** Asks for the room with the highest or lowest value, as in "which room is the warmest?". */
   | { readonly type: "extreme"; readonly kind: Kind; readonly side: Side }
   | {
       readonly type: "compare";
@@ -160,7 +164,9 @@ export type Intent =
   | { readonly type: "subnets" }
   | Write;
 
-/** A request to change something, which must match a template. See `reading/templates.ts`. */
+/**
+ * A request to change something. It must match one of the fixed wordings in `reading/templates.ts`.
+ */
 export type Write =
   | {
       readonly type: "set-target";

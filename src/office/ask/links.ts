@@ -1,7 +1,9 @@
-// Chooses the dashboard page that an answer links to, when the answer is missing or incomplete.
+// Chooses the dashboard page to link to when Watercooler can't fully answer someone's question.
 //
-// Single words such as "battery" decide the page, so this also works for questions that the grammar
-// doesn't understand. `dashboard/browser/route.ts` defines the paths.
+// Single words decide the page, so this also works for questions that the grammar doesn't
+// understand. `question.has(...)` checks whether any word has one of the given meanings. For
+// example, "taken" covers "occupied" and "busy", and "nodes" covers "Pi".
+// `dashboard/browser/route.ts` defines the paths.
 
 import { parsePeriod } from "../report/shared/period.ts";
 import type { Phrasing, SentenceName } from "./answers/phrasing.ts";
@@ -10,7 +12,7 @@ import { readTime } from "./reading/time.ts";
 import type { AnswerDocument } from "./schemas.ts";
 import type { AskView } from "./view.ts";
 
-/** The text of a link, and the part of its address that follows `/#/`. */
+/** The translation key of a link's text, and its address after `/#/`. "" is the list of rooms. */
 type Page = readonly [text: SentenceName, route: string];
 
 /** Returns a link to the page about a question's topic, or undefined if it has no known topic. */
@@ -51,7 +53,8 @@ function findPageOfRooms(question: Sentence, view: AskView): Page | undefined {
   const isAboutUse = question.has("free", "taken", "booked", "find");
   const isAboutPeople =
     question.has("who", "anyone", "everyone", "nobody", "lockUp") || question.kind === "count";
-  // "Is a room free on Thursday" is about next Thursday, although its time is read as the last one.
+  // A weekday is always parsed as the most recent one. But "is a room free on Thursday" is about
+  // the future, so a word such as "is" overrules that.
   const isPast = question.time.tense === "past" && !question.has("be", "future");
   if (isPast && (isAboutUse || isAboutPeople || question.has("actuator")))
     return findReport(question, view);

@@ -77,7 +77,8 @@ function prepareQuestion(
     locale = office.locale,
   } = query;
 
-  // An answer is plain text, so we redact the data that it is written from.
+  // A finished answer is plain text, which can't be redacted. We therefore remove what this caller
+  // may not see from the data that the answer is written from.
   const reader = audienceOf(caller);
   const audience = seesPeople(reader) ? "all" : "public";
   const fullView = askView(services, audience, context.clock.wallMs(), reader);
@@ -87,6 +88,7 @@ function prepareQuestion(
     ...redactFor(reader, { rooms, targets, actuators, problems }, context),
   };
 
+  // The office may be set not to record the unregistered hosts on its network.
   const hidesDevices = neighbours.record !== "all";
   return [
     q,

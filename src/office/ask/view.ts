@@ -38,6 +38,7 @@ export interface AskedPerson
   readonly sinceWallMs: Millis | undefined;
   /** The time since any of their devices was seen, or undefined if none was ever seen. */
   readonly ageMs: Millis | undefined;
+  /** The IDs of the Pis that can see one of their devices. */
   readonly seenBy: readonly string[];
 }
 
@@ -107,8 +108,11 @@ export interface AskServices {
 }
 
 /**
- * Takes a snapshot of the office, without the data that the asker may not see. `reader` defaults to
- * ordinary users, because a chat integration doesn't have an administrator's rights.
+ * Takes a snapshot of the office, without the data that the asker may not see. Two parameters
+ * control this:
+ * - `audience` says whether the answer may name people and hosts at all. With "public", it may not.
+ * - `reader` is the asker's level of access. For example, only administrators see when someone
+ *   left. It defaults to ordinary users, because a chat integration has no administrator's rights.
  */
 export function askView(
   { office, people, history, actuators, thermostats }: AskServices,
@@ -119,7 +123,8 @@ export function askView(
   const redact = <T>(views: T) => (audience === "all" ? views : hidePeopleAndHosts(views));
   const rooms = redact(office.rooms());
   const devices = office.network().map((host) => hostFor(reader, host));
-  // Even the fact that some phone is in would tell a guest too much in a small office.
+  // Readers who may not see people get everyone's presence as unknown. Hiding the names isn't
+  // enough, because in a small office even "someone is in" would reveal too much.
   const registered = people
     .list()
     .map((person) => (seesPeople(reader) ? person : { ...person, in: null, since: null }));

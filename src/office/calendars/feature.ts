@@ -1,8 +1,9 @@
 // Provides the bookings of rooms, from the iCalendar feeds that administrators have added.
 //
-// One Pi fetches each feed, and shares the bookings for the next week whenever they change. Every
-// Pi compares them with the room's sensors, to notice when nobody has come. If a feed fails, its
-// last good bookings are kept.
+// One Pi fetches each feed, and shares the bookings for the next week in a replicated row whenever
+// they change. Every Pi compares them with the room's sensors, to notice when nobody has come. If a
+// feed fails, its last good bookings are kept. A row's list is complete until its `untilMs`, and
+// `isCovered` checks that it still covers the present.
 //
 // If the fetching Pi goes offline, its bookings remain, and another Pi takes over after 5 to 20 s.
 
@@ -164,6 +165,7 @@ export class Calendars {
       const { problem, diagnosis } = this.fetcher.rowOf(room)?.value ?? {};
       if (!problem) return [];
 
+      // `problem` is the reason in English, and `diagnosis` has the codes for translating it.
       const reason = withCodes(problem, diagnosis);
 
       const name = use(roomsFeature).nameOf(room);
@@ -221,7 +223,8 @@ function hasNobodyCome(
 ): boolean {
   // `movedMs` and `passedMs` are the times since the last motion, and since someone passed a door.
   const { state, movedMs = Infinity, passedMs = Infinity } = occupancy ?? {};
-  // Ignore motion in the first minutes, which may come from the previous meeting.
+  // Ignore motion in the first minutes, which may come from the previous meeting. For a booking at
+  // 10:00, nobody has come if the last activity was before 10:10.
   const overdueMs = nowMs - fromMs - LATE_MS;
   return state === "empty" && overdueMs >= 0 && Math.min(movedMs, passedMs) > overdueMs;
 }

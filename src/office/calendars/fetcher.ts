@@ -93,7 +93,10 @@ export class FeedFetcher implements Service {
     this.stopped.abort();
   }
 
-  /** Returns the office's calendars, by room. */
+  /**
+   * Returns the office's calendars, by room. The result is cached until one of the two tables
+   * changes.
+   */
   readonly calendars = ofTables([calendarTable, bookingsTable], (replica) => {
     const rows = bookingsTable.rows(replica).sort(newestFirst);
     const byFeed = groupBy(rows, ({ key, value }) => `${key} ${value.feed}`);
@@ -171,6 +174,8 @@ export class FeedFetcher implements Service {
     if (nowMs < CLOCK_SET_S * 1_000) return;
     for (const calendar of assigned) this.recordBooked(calendar, nowMs);
 
+    // A feed is due immediately (`nextMs: 0`) if it is new, or if its query has changed, as it does
+    // every midnight.
     const query = this.query();
     const queue = assigned.map((calendar) => {
       const last = attempts.get(calendar.room);
@@ -194,9 +199,12 @@ export class FeedFetcher implements Service {
     const calendar = this.calendars(replica).get(room);
     if (stopped.signal.aborted || calendar?.feed !== feed) return;
 
+    // A successful answer has no value if the ETag shows that the feed hasn't changed.
     const content = answer.ok ? (answer.value ?? last.content) : undefined;
+
     // Retry a first failure soon instead of reporting it. Otherwise, one lost request would show as
-    // a problem until the next refresh.
+    // a problem until the next refresh. A failure clears `content`, so a second one in a row is
+    // reported.
     const mayBeTransient = !answer.ok && last.content !== undefined;
     const nextMs = clock.monotonicMs() + (mayBeTransient ? TRANSIENT_MS : REFRESH_MS);
     this.attempts.set(room, { ...last, nextMs, content });
@@ -243,6 +251,7 @@ export class FeedFetcher implements Service {
 
     const value = Number(bookings.some(({ fromMs, toMs }) => fromMs <= nowMs && nowMs < toMs));
     const [last] = lastReadings(context, sensor);
+    // Skip a recent, unchanged value, unless it was `restored` from disk after a restart.
     if (last?.value === value && last.ageMs < REFRESH_MS && !last.restored) return;
 
     const reading = { sensor, value, room, simulated: false, everyMs: REFRESH_MS };

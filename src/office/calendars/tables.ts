@@ -4,7 +4,12 @@ import { keyOfParts, nameKey } from "#mesh/tables/keys";
 import { lwwMap } from "#mesh/tables/lww-map";
 import { feedAddress } from "./schemas.ts";
 
-/** The address of each room's feed. It is private, because it lets anyone read the calendar. */
+/**
+ * The address of each room's feed. Any Pi can change it, and the last writer wins (LWW).
+ *
+ * The address lets anyone read the calendar, so `isPrivate` makes all Pis wipe replaced addresses
+ * from their files. `lists` names the API's live lists that a change updates.
+ */
 export const calendarTable = lwwMap({
   name: "calendar",
   key: keyOfParts({ room: nameKey }),

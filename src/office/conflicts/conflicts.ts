@@ -39,6 +39,7 @@ export interface OpenConflict extends Conflict<unknown> {
 
 const SOURCES = [dismissalTable, nodeTable, ...EDITED_TABLES.map(({ table }) => table)];
 
+/** Returns the unsettled conflicts. The result is cached until one of the `SOURCES` changes. */
 const openConflicts = ofTables(SOURCES, (replica): readonly OpenConflict[] => {
   const all = EDITED_TABLES.flatMap((edited) =>
     [...edited.table.conflicts(replica), ...findLostWithRoom(edited, replica)].map((conflict) => {
@@ -96,7 +97,7 @@ export class Conflicts {
     };
   }
 
-  /** Returns the change that makes a lost edit again, or undefined if that isn't possible. */
+  /** Returns the change that reapplies a lost edit, or undefined if that isn't possible. */
   restore(conflict: OpenConflict): Change | undefined {
     const { key, path, lost, edited, isRowDeleted } = conflict;
     const { table } = edited;
@@ -138,7 +139,10 @@ function findLostWithRoom(edited: EditedTable, replica: Replica): Conflict<unkno
   });
 }
 
-/** Returns the write that deleted the room of a row, unless the room is still in use. */
+/**
+ * Returns the write that deleted the room of a row, unless that room still contains a Pi or a
+ * device.
+ */
 function findRoomDeletion(edited: EditedTable, key: unknown, replica: Replica) {
   const room = edited.roomOf?.(key);
   const row = room === undefined ? undefined : roomTable.row(replica, room);

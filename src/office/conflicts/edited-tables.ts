@@ -1,5 +1,8 @@
-// Lists the tables that people edit, and says how to present a conflict in each of them. The other
-// LWW maps hold Watercooler's own records, or rows that are only ever added.
+// Lists the tables that people edit, and says how to present a conflict in each of them. A conflict
+// arises when a row is changed on two Pis concurrently. The tables are last-writer-wins (LWW) maps,
+// so one of the changes is lost.
+//
+// The other LWW maps hold Watercooler's own records, or rows that are only ever added.
 // `test/office/conflicts/every-table.slow.test.ts` makes sure that no table is forgotten.
 
 import { mappingOf } from "#base/settings/values";
@@ -25,7 +28,7 @@ import { settingsTable } from "../settings/tables.ts";
 import { updateTable } from "../updates/tables.ts";
 
 interface Presentation<K> {
-  /** Returns the name of the thing that a row is about. */
+  /** Returns the name of the thing that a row is about, or "" if it has no name of its own. */
   nameOf(key: K, context: FeatureContext): string;
   /** Returns the room that a row is a part of, if the row is deleted with that room. */
   roomOf?(key: K): string;
@@ -33,7 +36,9 @@ interface Presentation<K> {
   choiceIn?(row: unknown): unknown;
   /** The choice soon ends by itself, so a conflict is listed without raising an alert. */
   readonly isTemporary?: true;
-  /** Storing the lost row again wouldn't repeat the action that it was part of. */
+  /**
+   * The lost change can't be restored, because storing its row wouldn't repeat the whole action.
+   */
   readonly isUnrestorable?: true;
 }
 
@@ -50,6 +55,7 @@ export const EDITED_TABLES: readonly EditedTable[] = [
   present(deviceTable, { nameOf: nameDevice }),
   present(devicePasswordTable, { nameOf: nameDevice }),
   present(roomTable, { nameOf: nameRoom }),
+  // The positions of rooms on floor plans.
   present(placeTable, { nameOf: nameRoom, roomOf: (room) => room }),
   present(calendarTable, PART_OF_ROOM),
   present(thermostatTable, PART_OF_ROOM),
@@ -58,6 +64,7 @@ export const EDITED_TABLES: readonly EditedTable[] = [
     choiceIn: (row) => mappingOf(row).value ?? mappingOf(row).preset,
     isTemporary: true,
   }),
+  // Manual overrides.
   present(switchTable, {
     nameOf: ({ actuator }, context) => nameDevice(actuator, context),
     choiceIn: (row) => mappingOf(row).state,
@@ -69,6 +76,7 @@ export const EDITED_TABLES: readonly EditedTable[] = [
     choiceIn: (row) => mappingOf(row).value ?? undefined,
   }),
   present(piTable, { nameOf: (id, { replica }) => nodeName(replica, id) }),
+  // Maps each replaced Pi to the Pi that took over its devices.
   present(successorTable, { nameOf: (id, { replica }) => nodeName(replica, id) }),
   present(phoneTable, {
     nameOf: (mac, { replica }) => phoneTable.get(replica, mac)?.person ?? mac,

@@ -1,8 +1,9 @@
-// Conflicts: shows the changes that lost to a concurrent change, so that no edit silently
-// disappears. An administrator can restore such a change, or dismiss it.
+// Conflicts: if two people change the same value at the same time through different Pis, only one
+// change wins. This feature lists the others, so that no edit silently disappears. An administrator
+// can restore such a change, or dismiss it.
 //
-// The tables themselves remember what has lost (`mesh/protocol/crdt/remove-wins-map.ts`). This
-// feature only stores the dismissals, so nothing is lost when a Pi dies.
+// The replicated tables themselves remember the losing changes (see
+// `mesh/protocol/crdt/remove-wins-map.ts`), so this feature only has to store the dismissals.
 
 import { fault } from "#base/problems/fault";
 import { problemOf, THE_OFFICE } from "#base/problems/problem";
@@ -18,6 +19,8 @@ export const conflictsFeature: Feature<Conflicts> = {
   schemas,
   operations: conflictOperations,
   problems(conflicts) {
+    // Raise one alert for the whole office, unless there are no conflicts, or only those about
+    // temporary values, which soon expire anyway.
     if (conflicts.list().every(({ edited }) => edited.isTemporary)) return [];
     return [problemOf(fault("changes-lost"), { subject: THE_OFFICE, room: "" })];
   },

@@ -42,9 +42,11 @@ export const conflictOperations: readonly Operation<Conflicts>[] = [
       422: "The change doesn't fit the item's other settings.",
     },
     run: ({ params, caller }, conflicts) => {
+      // `restore` and `dismiss` only build the changes. `caller.change` stores them.
       const change = conflicts.restore(findConflict(params.id, conflicts));
       if (change === undefined) throw new Refused(409, refusal("unrestorable"));
 
+      // Dismiss the conflict as well, so that it is no longer listed.
       return caller.change([change, dismissalTable.change(params.id, true)]);
     },
   }),

@@ -2,8 +2,16 @@
 // other Pis use the actuator's row to display it, and to continue from the same state after a
 // failover. `served-actuators.ts` calls the publisher after each check.
 //
-// A "trip" means that the device's own protection has switched it off. A "switch event" records one
-// change of the desired state, with its reason. The flags in a row are either 1 or undefined.
+// This file uses these terms:
+// - A "run" is a period in which the device is on.
+// - A `request` is a person's manual override.
+// - A "trip" means that the device's own protection has switched it off.
+// - A "switch event" records one change of the desired state, with its reason.
+// - A `claim` is the priority with which a heater or cooler wants to run.
+// - A `unit` is an air conditioner.
+// - `switchedApart` is a state to which a Pi switched the device during a network partition.
+//
+// The flags in a row are either 1 or undefined.
 
 import { diagnose } from "#base/problems/diagnoses";
 import type { Fault } from "#base/problems/fault";
@@ -63,8 +71,10 @@ export function pressIn(row: ActuatorRecord | undefined): Switched | undefined {
 /** Converts a row into the state from which a Pi resumes after a restart or a failover. */
 export function restoreMemory({ value, heardMs }: ActuatorRow, clock: Clock): ActuatorMemory {
   const { state, ageMs, wallMs, request, tripped, switchedApart } = value;
-  // A row can arrive long after it was written. Only the wall clocks reveal the delay, and they may
-  // be wrong, so we cap it and only use it to make a run count as longer.
+
+  // The state began at `wallMs`, the row was written `ageMs` later, and it arrived here at
+  // `heardMs`. It may have been delayed on the way. Only the wall clocks reveal that delay, and
+  // they may be wrong, so we cap it and only use it to make a run count as longer.
   const lateMs = clock.wallMs() - wallMs - ageMs - (clock.monotonicMs() - heardMs);
   const extraRunMs = state === "on" ? Math.min(Math.max(0, lateMs), REFRESH_MS) : 0;
   return {
@@ -94,6 +104,10 @@ export interface Checked extends Verdict {
   readonly room: string;
   /** Identifies the last manual request that this Pi has received. */
   readonly heard: ActuatorRecord["heard"];
+  /**
+   * The state of the run limit, which restricts a heater that has run for its maximum time without
+   * warming its room.
+   */
   readonly limit: LimitMemory;
 }
 
@@ -104,7 +118,8 @@ export class ActuatorPublisher {
   /** The last desired state and setpoint. A change in either is recorded as a switch event. */
   private lastDecided: string | undefined;
   /** The number of the newest switch event. */
-  private changes = 0;
+  private lastEventNumber = 0;
+  /** A smart plug's configured address, and the MAC address that it reported there. */
   private plug: ActuatorRecord["plug"];
   private trip: Pick<ActuatorRecord, "tripped" | "tripVersion"> = {};
   /** The fingerprint of the last row that was written, and the time of that write. */
@@ -134,13 +149,13 @@ export class ActuatorPublisher {
     this.plug = [actuatorTable.get(context.replica, device.pi, device.id), former.value]
       .map((row) => row?.plug)
       .find((plug) => plug !== undefined && plug.address === device.settings.address);
-    this.changes = former.value.decision.number % CHANGES_MAX;
+    this.lastEventNumber = former.value.decision.number % CHANGES_MAX;
     if (former.origin === context.self) return;
 
     // Copy the other Pi's newest events. They form a ring buffer, in which `place` is the slot.
     const eventsMax = switchEventsMax();
     for (const { key, value } of switchEventTable.rowsIn(context.replica.state(former.origin))) {
-      const changesAgo = this.changes - value.number;
+      const changesAgo = this.lastEventNumber - value.number;
       if (key.actuator !== device.id || changesAgo < 0 || changesAgo >= eventsMax) continue;
       switchEventTable.set(
         context,
@@ -183,7 +198,7 @@ export class ActuatorPublisher {
         ? { state: status?.state, setpoint, isShifted, unit: control.unit }
         : undefined;
 
-    const nextChange = this.nextChange(control, checked, nowMs);
+    const nextChange = this.forecastNextChange(control, checked, nowMs);
     // The row is only written when one of these values changes, or when it is due for a refresh.
     const fingerprint = JSON.stringify([
       [occasion, checked.room, state, sent, status?.state, request, tripped, this.trip.tripVersion],
@@ -213,13 +228,13 @@ export class ActuatorPublisher {
     const decided = `${decision.state} ${decision.setpoint}`;
     const isChange = this.lastDecided !== undefined && decided !== this.lastDecided;
     this.lastDecided = decided;
-    if (isChange) this.changes += 1;
-    const switchEvent = { ...checked.switchEvent(), wallMs, number: this.changes };
+    if (isChange) this.lastEventNumber += 1;
+    const switchEvent = { ...checked.switchEvent(), wallMs, number: this.lastEventNumber };
     const eventsMax = this.switchEventsMax();
     if (isChange && eventsMax > 0) {
       switchEventTable.set(
         context,
-        { actuator: device.id, place: this.changes % eventsMax },
+        { actuator: device.id, place: this.lastEventNumber % eventsMax },
         switchEvent,
       );
     }
@@ -227,9 +242,11 @@ export class ActuatorPublisher {
     const ageMs = Math.round(nowMs - control.sinceMs);
     const { safe, platform } = device.config;
     // Without a timer or fail-safe wiring, the device would stay in this state if the Pi failed.
-    const stays = state !== safe && !control.hasTimer && failSafeOf(platform)?.type !== "wiring";
+    const wouldStayUnsafe =
+      state !== safe && !control.hasTimer && failSafeOf(platform)?.type !== "wiring";
     const row: ActuatorRecord = {
       version: increment(rowsOf(context.replica, device)[0]?.value.version ?? 0),
+      // These two only differ after a restart, which sets `isOver` and clears `isHandover`.
       isOver: occasion === "last" ? 1 : undefined,
       isHandover: occasion === "last" ? 1 : undefined,
       switchedApart,
@@ -249,7 +266,7 @@ export class ActuatorPublisher {
       tripped,
       tripVersion: this.trip.tripVersion,
       plug: this.plug,
-      stays: stays ? 1 : undefined,
+      stays: wouldStayUnsafe ? 1 : undefined,
       heard,
       ...limit,
       claim: claim || undefined,
@@ -275,7 +292,11 @@ export class ActuatorPublisher {
     if (result.ok) this.written = { fingerprint, atMs: nowMs };
   }
 
-  private nextChange(control: ActuatorControl, checked: Checked, nowMs: Millis): NextChange {
+  private forecastNextChange(
+    control: ActuatorControl,
+    checked: Checked,
+    nowMs: Millis,
+  ): NextChange {
     const { policy, facts, decision, atMs } = checked;
     return forecast({
       policy,
@@ -314,8 +335,8 @@ export class ActuatorPublisher {
     const last = this.sampled;
     const changeMin = Math.max(POWER_CHANGE_MIN.watts, POWER_CHANGE_MIN.share * last.powerW);
     const isSame = state === last.state && Math.abs(powerW - last.powerW) <= changeMin;
-    // The target is taken from the reason, so that a new target is recorded immediately without
-    // computing the thermostat at every check.
+    // Only a thermostat's reason has an `aim` and a target. Comparing that target lets us record a
+    // new one immediately, without computing the thermostat at every check.
     const aim = `${"aim" in decision.reason && decision.reason.target}`;
     if (isSame && aim === last.aim && nowMs - last.atMs < REFRESH_MS) return;
 

@@ -1,5 +1,11 @@
-// Builds the views of actuators that the API and the dashboard show. Any Pi can compute them from
-// the replicated rows, whether or not it serves the actuator.
+// Builds the views of actuators that the API and the dashboard show. The Pi that controls
+// ("serves") an actuator publishes a row about it, from which any Pi can compute the view.
+// - A "request" is a person's request for a manual override. The row's `heard` field describes the
+//   last one that the serving Pi has received.
+// - A "switch event" records a decision with its inputs, so that any Pi can recompute the reason.
+// - `valve` is set for radiator valves and air conditioners, and `valve.unit` only for the latter.
+// - A "limited" heater has a restricted run time, because it doesn't seem to warm its room.
+// - Flags in a row are 1 if they are set.
 
 import type { NodeId } from "#base/id";
 import { oncePer } from "#base/once-per";
@@ -38,7 +44,10 @@ export interface ActuatorView extends ActuatorDocument {
   readonly requestFault?: Fault | undefined;
 }
 
-/** Recomputes the decision of a switch event. See `checkSwitchEvent`. */
+/**
+ * Recomputes a switch event's decision. Returns undefined if its inputs are invalid or don't lead
+ * to it.
+ */
 type SwitchEventCheck = (switchEvent: SwitchEventRecord) => Decision | undefined;
 
 /**
@@ -126,11 +135,13 @@ export function actuatorViews(devices: Devices, check: SwitchEventCheck): readon
     // The reason is recomputed from the stored inputs. If that fails, "rule" is a placeholder.
     const piName = nodeName(replica, node);
     const verifiedReason = liveRow && check(liveRow.decision)?.reason;
+    // "asked" means that the Pi is online, but has no current row for the actuator yet.
     const noRowReason: Reason = { type: isOnline ? "asked" : "offline", node_name: piName };
     const reason: Reason =
       liveRow === undefined ? noRowReason : (verifiedReason ?? { type: "rule" });
 
-    // Work out what has become of the last manual request, and when its override ends.
+    // Work out what has become of the last manual request, and when its override ends. A request is
+    // "lost" if it arrived too late or was ended early.
     const request = liveRow?.request;
     const lostFault = liveRow?.heard?.isLost === 1 ? fault("request-lost") : undefined;
     const isUnheard = isWaiting(replica, { room, actuator: id }, row?.value.heard?.wallMs);

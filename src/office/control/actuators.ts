@@ -81,7 +81,11 @@ export class Actuators {
     return err({ status: 404, detail });
   }
 
-  /** Returns the ticket to include in a new request for an actuator. See `last-request.ts`. */
+  /**
+   * Returns the ticket to include in a new request for an actuator. A request can arrive hours
+   * late, and the ticket lets the serving Pi tell its age without trusting a clock. It also
+   * identifies the thermostat mode that people had last chosen. See `last-request.ts`.
+   */
   ticketOf({ node: pi, actuator }: ActuatorView): string {
     const { replica } = this.context;
     const device = officeDevices(replica).get(actuator);

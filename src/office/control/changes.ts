@@ -1,5 +1,8 @@
-// Keeps the manual overrides and rules of a deleted actuator from switching another device that
-// later gets the same ID.
+// Keeps the manual overrides (`switchTable`) and rules (in `settingsTable`) of a deleted actuator
+// from switching another device that later gets the same ID.
+//
+// The known ones are deleted with the device. Others can still arrive later from another Pi, so
+// each also names its device's "generation", a counter that grows whenever the ID is reused.
 
 import type { Change } from "#base/change";
 import { mappingOf } from "#base/settings/values";
@@ -18,6 +21,8 @@ import { switchTable } from "./tables.ts";
  * raising it. If `changes` reuse the ID of a deleted device, that ID gets a new generation.
  */
 export function releaseDevices(changes: readonly Change[], replica: Replica): Change[] {
+  // These are the IDs of removed devices, and also the IDs of deleted devices that are being
+  // reused.
   const ended = endedDevices(changes, replica);
   if (ended.length === 0) return [];
 
@@ -44,8 +49,8 @@ export function releaseDevices(changes: readonly Change[], replica: Replica): Ch
 }
 
 /**
- * Records in each manual override and rule which generation of its device it is meant for. A
- * generation distinguishes a device from deleted devices that had the same ID.
+ * Records in each manual override and rule which generation of its device it is meant for. Nothing
+ * is recorded for an ID that has never been reused.
  */
 export function addGenerations(changes: readonly Change[], replica: Replica): Change[] {
   const renewed = findNewGenerations(changes, replica);

@@ -1,11 +1,13 @@
 // Decides the desired state of an actuator. This is the core of the control feature, and a good
 // place to start reading. It is pure, so the same code switches devices, verifies switch events,
 // and previews rules against the history. `docs/internals/control.md` describes the design.
-//
-// The "policy" is the actuator's configuration, and the "facts" are its current situation. A rule's
-// "standing" says how long a reading has been beyond its limits. A desired state's `haste` says
-// whether a stop waits for the minimum run time ("soft") or not ("at-once"). A "limited" heater
-// must take long pauses, because it didn't seem to warm its room (see `effect-watch.ts`).
+// - The "policy" is the actuator's configuration. `isValve` marks any device that regulates itself
+//   to a setpoint, including an air conditioner, which is also called a `unit`.
+// - The "facts" are its current situation. `lastedMs` is how long it has been on or off.
+// - A rule's "standing" says how long a reading has been beyond its limits.
+// - `haste` says whether a stop waits for the minimum run time ("soft") or not ("at-once").
+// - A "limited" heater must take long pauses, because it didn't seem to warm its room (see
+//   `effect-watch.ts`).
 
 import type { Switched } from "#base/readings/actuator";
 import type { Rule } from "#config/shared/rule";
@@ -30,7 +32,10 @@ export interface Decision {
   readonly reason: Reason;
   /** The progress of each rule. Pass it back in the facts of the next decision. */
   readonly standings: readonly (Standing | null)[];
-  /** For heating and cooling, the priority of the request to run. See `CLAIMS`. */
+  /**
+   * The priority of the request to run, in case a room's heating and cooling both want to. Frost
+   * protection beats a person's choice, which beats the schedule.
+   */
   readonly claim?: number;
   /** A valve's setpoint in °C. It is undefined while a setting made on the valve is in effect. */
   readonly setpoint?: number | undefined;
@@ -62,20 +67,27 @@ export function conditionOf(rule: Rule): Condition {
  */
 export function decide(policy: ActuatorPolicy, facts: ControlFacts): Decision {
   const override = overrideIn(facts);
-  // Only heaters and coolers have a `kind`.
+  // Only heaters and coolers have a `kind`. If one has tripped, `override` switches it off below.
   if (policy.kind !== undefined && facts.tripped === undefined) {
-    const claimed = thermostatDesiredState(policy, facts, override);
+    const byThermostat = thermostatDesiredState(policy, facts, override);
     // An air conditioner keeps its own settings until someone uses its thermostat.
-    if (claimed.reason.type === "left-alone") {
-      return { state: claimed.state, reason: claimed.reason, standings: [], claim: claimed.claim };
+    if (byThermostat.reason.type === "left-alone") {
+      return {
+        state: byThermostat.state,
+        reason: byThermostat.reason,
+        standings: [],
+        claim: byThermostat.claim,
+      };
     }
 
-    const { desired, waited } = apartFromOpposite(policy, facts, claimed);
-    const allowed = applyRunLimit(policy, facts, desired, claimed.claim);
+    // Keep heating and cooling from running together. `waited` tracks the wait for the opposite
+    // device, and is carried to the next decision in place of a rule's standing.
+    const { desired, waited } = apartFromOpposite(policy, facts, byThermostat);
+    const allowed = applyRunLimit(policy, facts, desired, byThermostat.claim);
     const { state, reason } = policy.isValve
       ? applyCompressorRest(policy, facts, desired)
       : applySafetyLimits(policy, facts, allowed);
-    const decision = { state, reason, standings: [waited], claim: claimed.claim };
+    const decision = { state, reason, standings: [waited], claim: byThermostat.claim };
     return policy.isValve
       ? { ...decision, setpoint: decideSetpoint(policy, facts, decision) }
       : decision;
@@ -207,11 +219,11 @@ function checkRule(
     if (!isInTime(rule, time)) return { outcome: "rests", reason: { type: "hours" }, standing };
   }
 
-  const wanted = isWanted(rule, facts);
-  if (wanted === undefined) {
+  const occupancyMatches = isWanted(rule, facts);
+  if (occupancyMatches === undefined) {
     return { outcome: "unknown", reason: { type: "no-occupancy" }, standing };
   }
-  if (wanted) return limits;
+  if (occupancyMatches) return limits;
   const found = rule.while === "occupied" ? "empty" : "occupied";
   return { outcome: "rests", reason: { type: found }, standing };
 }
@@ -226,17 +238,20 @@ function checkLimits(
   if (kind === undefined) return { outcome: "applies", reason: { type: "rule" } };
 
   const { above, below, dependsOn } = boundsOf(rule, facts);
+  // The rule's limits are relative to a target, and the room has none.
   if (above === Infinity && below === -Infinity) {
     return { outcome: "no-target", reason: { type: "no-target", kind } };
   }
 
   const reading = facts.readings.find((candidate) => candidate.kind === kind);
-  const doubt = doubtAbout(reading);
-  if (reading === undefined || doubt !== undefined) {
-    return { outcome: "unknown", reason: { type: doubt ?? "no-reading", kind } };
+  const whyUnusable = doubtAbout(reading);
+  if (reading === undefined || whyUnusable !== undefined) {
+    return { outcome: "unknown", reason: { type: whyUnusable ?? "no-reading", kind } };
   }
 
   const value = Number(reading.value);
+  // There is no standing while the value is within the limits. It is "waiting" until the value has
+  // been beyond them for as long as the rule requires.
   const standing = updateStanding(rule, facts, before);
   if (standing?.state === "waiting") {
     return { outcome: "rests", reason: { type: "waiting", kind, value }, standing };

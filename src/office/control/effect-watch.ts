@@ -105,14 +105,19 @@ export class EffectWatch {
   }
 }
 
-/** The state of a `RunLimit` that is stored in the row, to survive restarts and failovers. */
+/** The state of a `RunLimit` that is replicated, so that it survives restarts and failovers. */
 export type LimitMemory = Pick<ActuatorRecord, "coldRunFrom" | "limitedUntil">;
 
 /**
  * Limits a heater that has run for its maximum run time while its room stayed far too cold and got
  * no warmer. The thermometer may be faulty or in another room, in which case the heater would keep
- * restarting after each maximum run time. Valves and shared boilers are never limited. Temperatures
- * are in units of 0.01 K.
+ * restarting after each maximum run time. Valves and shared boilers are never limited.
+ *
+ * For example, a room should have 21 °C, but still has 15 °C after a run of four hours. The heater
+ * is then limited to runs of 15 minutes, until the room has 15.3 °C. If the room first cools down
+ * to 12 °C, reaching 13 °C is enough.
+ *
+ * `coldRunFrom` and `limitedUntil` are temperatures, not times. Their unit is 0.01 K.
  */
 export class RunLimit {
   /**
@@ -133,7 +138,7 @@ export class RunLimit {
     return this.limitedUntil !== undefined;
   }
 
-  /** Returns the values to store in the row of an actuator that is in this state. */
+  /** Returns the values to store for an actuator that is in this state. */
   memory(state: Switched): LimitMemory {
     const coldRunFrom = state === "on" ? this.coldRunFrom : undefined;
     return { coldRunFrom, limitedUntil: this.limitedUntil };
@@ -164,7 +169,8 @@ export class RunLimit {
     const ranMs = nowMs - (state === "on" ? sinceMs : (this.runBeganMs ?? nowMs));
     const isFullRun = ranMs > 0 && ranMs >= maxRunTimeMs - TIMER_ERROR_MS;
     this.runBeganMs = state === "on" ? sinceMs : undefined;
-    // The plug isn't responding, and its own timer has ended the run by now.
+    // We want the heater on, but its plug isn't responding, and the plug's own timer has ended the
+    // run by now. Such a run says nothing about the heater's effect.
     if (state === "on" && !mayRun) this.coldRunFrom = undefined;
 
     const degC = trustedTemperature(measured);
@@ -178,6 +184,7 @@ export class RunLimit {
         computeRequiredGain(maxRunTimeMs),
         isFullRun ? this.coldRunFrom : undefined,
       );
+      // Keep noting the temperature while the heater is off, so that we have it when a run begins.
       if (isCold && state === "off") this.coldRunFrom = temperature;
     }
 

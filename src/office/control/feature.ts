@@ -49,22 +49,27 @@ export const controlFeature: Feature<Control> = {
     }),
   ],
   permissions: [
+    // An API token may write manual overrides for the rooms that it is allowed to use.
     permission(
       switchTable,
       ({ key }, requester, replica) =>
         requester.kind === "token" && mayUseRoom(requester, key.room, replica),
     ),
   ],
+  // Tie each override and rule to its device's "generation", which distinguishes the device from
+  // deleted ones that had the same ID.
   resolveChanges: (changes, { actuators }) => addGenerations(changes, actuators.context.replica),
   checkChanges(changes, { actuators }) {
     actuators.checkChanges(changes);
     checkRules(changes, actuators.context);
   },
+  // When a device is removed, also remove the overrides and rules that switch it.
   impliedChanges: (changes, { actuators }) => releaseDevices(changes, actuators.context.replica),
   problems: ({ actuators }, { use }) => actuatorProblems(actuators.all(), use(devicesFeature)),
   create(context) {
     const { use } = context;
     context.run({ faults: () => ruleFaults(use(roomsFeature).rules(), context) });
+    // `ServedActuators` controls this Pi's actuators, whereas `Actuators` covers the whole office.
     context.run(new ServedActuators(context));
     return { actuators: new Actuators(context) };
   },
@@ -78,6 +83,7 @@ function ruleFaults(rules: readonly Rule[], { replica }: FeatureContext): readon
   const actuators = [...officeDevices(replica).values()].filter(
     (device) => device.role === "actuator",
   );
+  // A rule's `switch` is a device's ID or a kind of actuator. A rule that only alerts has none.
   const faults = rules.flatMap(({ switch: wanted, room }) => {
     const matchesRule = (actuator: (typeof actuators)[number]) =>
       (wanted === actuator.id || wanted === actuator.config.kind) &&
@@ -97,6 +103,7 @@ function hasThermostat(replica: FeatureContext["replica"], id: string): boolean 
 /** Throws `Refused` for a rule that names a heater, a cooler or a deleted device by its ID. */
 function checkRules(changes: readonly Change[], { replica }: FeatureContext): void {
   for (const { key, value } of settingsTable.writtenBy(changes)) {
+    // Rules are stored as settings. Skip all settings except rules that name a device by its ID.
     const id = switchedDevice(value?.value);
     if (id === undefined) continue;
 

@@ -1,6 +1,9 @@
-// Defines the two inputs of `decide`. The policy is an actuator's configuration, and the facts are
-// the current situation. Both are stored in every switch event, and they have schemas so that other
-// Pis can parse them and verify the decision.
+// Defines the two inputs of `decide`, which works out whether an actuator should be on. The policy
+// is an actuator's configuration, and the facts are the current situation. Both are stored in every
+// switch event, and they have schemas so that other Pis can parse them and verify the decision.
+//
+// A shared device, such as a boiler, serves several rooms. A claim is the priority of a request to
+// run, from 0 for none to 3 for frost protection.
 
 import * as v from "valibot";
 import { KIND_NAMES, type Kind } from "#base/readings/kind";
@@ -55,7 +58,10 @@ export const policySchema = v.strictObject({
       isLeftAlone: v.boolean(),
     }),
   ),
-  /** `RunLimit` has limited this heater, so its pauses are a multiple of `maxRunTimeMs`. */
+  /**
+   * This heater doesn't seem to warm its room, so it has to pause for a multiple of `maxRunTimeMs`
+   * between runs. See `RunLimit`.
+   */
   isLimited: v.optional(v.literal(true)),
 });
 export type ActuatorPolicy = v.InferOutput<typeof policySchema>;
@@ -80,16 +86,23 @@ export const factsSchema = v.strictObject({
   state,
   /** How long the actuator has been in its current state. */
   lastedMs: finite,
-  /** Each rule's progress at the last check, or the progress of the wait before a changeover. */
+  /**
+   * For each rule, how long the value had been beyond the rule's limits at the last check. For a
+   * heater or cooler, the only item is how long it has waited to change over between heating and
+   * cooling.
+   */
   standings: list(v.nullable(standingSchema)),
   /** The manual override. If `who` is missing, someone switched the device itself. */
   request: v.optional(v.strictObject({ state, who: v.optional(v.string()) })),
   /** The name of the built-in protection that switched the device off, such as "overload". */
   tripped: v.optional(v.string()),
   thermostat: v.optional(thermostatFactsSchema),
-  /** For a shared device, the room with the highest claim (see `CLAIMS`), if any claim is known. */
+  /** For a shared device, the room with the highest claim, if any claim is known. */
   demand: v.optional(v.strictObject({ room: v.pipe(v.string(), v.check(isName)), claim: finite })),
-  /** For a room with both heating and cooling, the combined state of the opposite devices. */
+  /**
+   * In a room with both heating and cooling, the combined state of the devices that do the other
+   * job. `mayRun` means that one of them is on, or might be.
+   */
   opposite: v.optional(
     v.strictObject({ claim: finite, mayRun: v.boolean(), isUnknown: v.boolean() }),
   ),

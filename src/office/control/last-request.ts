@@ -1,11 +1,15 @@
-// Turns the last stored request for an actuator into a manual override, on the Pi that serves it.
+// Turns the last stored request for an actuator ("on", "off" or "auto") into a manual override, on
+// the Pi that serves (controls) it. `this.request` is that stored request, and `control.request` is
+// the override in effect. The actuator's "row" is its replicated status. Its `heard` field passes
+// this class's state on after a restart or a failover.
 //
 // Replicated data can arrive hours late, and a Pi's clock may be wrong. Switching a heater on
 // because of an old request would be unsafe, so each request carries a ticket from which the
-// serving Pi can determine its age without a wall clock.
+// serving Pi can determine its age without a wall clock (see `NewRequests`).
 //
 // A "press" is an override that someone made on the device itself, so it has no author (`who`). A
-// "foreign run" is a run that another Pi may have started during a network partition.
+// "foreign run" means that another Pi may have switched the device on during a network partition. A
+// "trip" means that the device's own protection has switched it off.
 
 import { type NodeId, shortId } from "#base/id";
 import { CLOCK_SET_S, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
@@ -30,9 +34,9 @@ type Request = NonNullable<ReturnType<typeof findRequest>>;
 /**
  * Applies the last request for an actuator that this Pi serves.
  *
- * "Off" is read directly from the request, so it applies no matter when or where it arrives. "On"
- * only applies if it was new when a Pi received it, and only for as long as the actuator's row
- * carries it forward. It also ends when someone turns the thermostat off.
+ * "Off" applies until it expires, no matter when or where it arrives. "On" only starts an override
+ * if some Pi received it while it was new. After a restart or a failover, it only continues if the
+ * actuator's row still has that override. It also ends when someone turns the thermostat off.
  */
 export class LastRequest {
   private request: Request | undefined;
@@ -97,8 +101,9 @@ export class LastRequest {
     const state = nowMs < untilMs ? request?.value.state : undefined;
     const who = request?.author?.name ?? BY_MQTT.name;
     const isNew = isChanged && this.arrival === "new";
-    // "Auto" ends an override even if it arrives late, because a Pi that never received it may have
-    // handed over the very button press that it was meant to end.
+    // "Auto" ends an override even if it arrives late. Suppose that someone presses the button and
+    // then chooses "auto", but the serving Pi fails before it hears that. We inherit the press from
+    // that Pi, and must still end it.
     const endsOverride = isNew || (isChanged && request?.value.state === "auto");
     if (endsOverride) control.handle({ type: "foreign-run-overruled" });
 
@@ -147,7 +152,7 @@ export class LastRequest {
     const { control, request } = this;
     const { id, isOff } = lastModeChoice(this.context.replica, device);
     if (isAirConditioner(device.config.platform)) {
-      // The remote control also chooses a mode, so whichever choice came later wins.
+      // Using the remote control counts as a press. A later choice of thermostat mode ends it.
       this.modeId ??= id;
       if (this.modeId !== id && control.request?.who === undefined) this.setOverride(undefined);
     }
@@ -159,6 +164,7 @@ export class LastRequest {
       this.setOverride(undefined);
     if (isOff && this.modeId !== id) control.handle({ type: "foreign-run-overruled" });
 
+    // Only advance while the device responds, because an older press may not have been noticed yet.
     if (control.status !== undefined) this.modeId = id;
     return isOverruled;
   }
@@ -187,12 +193,14 @@ export class LastRequest {
     }
 
     this.heardMs = nowMs;
-    // A token that is restricted to the previous room must not be able to switch the device on.
+    // Only a request for the current room can be new. Otherwise, an API token that is restricted to
+    // the device's previous room could still switch it on.
     this.arrival =
       isForCurrentRoom && request === inCurrentRoom && requests.isNew(inCurrentRoom.value.ticket)
         ? "new"
         : "late";
-    // An MQTT request may come from a program that keeps repeating it, so it never resets a trip.
+    // Confirming resets a trip. That needs a known author, because an MQTT request may come from a
+    // program that keeps repeating it.
     const mayReset = this.arrival === "new" && isAuthenticated(request?.author);
     if (mayReset && request?.value.state !== "off") this.onConfirmed();
     return true;

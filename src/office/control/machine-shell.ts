@@ -1,4 +1,6 @@
-// The part of a controller that connects a pure state machine to a real driver. `OwnActuator` and
+// The base class of the controllers that run this Pi's actuators. A controller's logic is a pure
+// state machine: given an event, it returns its next state and a list of effects, such as switching
+// a relay. This "shell" stores the state and starts the effects. The subclasses `OwnActuator` and
 // `OwnValve` each add their own machine, and the calls to their kind of device.
 
 import type { Switched } from "#base/readings/actuator";
@@ -17,7 +19,9 @@ type Transition<Machine, Event, Effect> = (
 
 /** Holds the state of a machine, feeds it events, and performs the effects that it returns. */
 export abstract class MachineShell<Machine extends ControlCore, Event, Effect> {
-  /** The last call to the device, which has to finish before the device is closed. */
+  /**
+   * Subclasses store their last call to the device here, and wait for it before closing the device.
+   */
   protected call: Promise<void> | undefined;
 
   constructor(
@@ -29,6 +33,7 @@ export abstract class MachineShell<Machine extends ControlCore, Event, Effect> {
     return this.machine.state;
   }
 
+  /** When the current `state` (on or off) began, on the monotonic clock. */
   get sinceMs(): Millis {
     return this.machine.sinceMs;
   }
@@ -37,6 +42,7 @@ export abstract class MachineShell<Machine extends ControlCore, Event, Effect> {
     return this.machine.request;
   }
 
+  /** The name of the safety cut-out that is keeping the device off, such as "overload", if any. */
   get tripped(): string | undefined {
     return trippedProtection(this.machine);
   }
@@ -54,7 +60,10 @@ export abstract class MachineShell<Machine extends ControlCore, Event, Effect> {
     for (const effect of this.advance(event)) await this.perform(effect);
   }
 
-  /** Handles a check, and returns its decision. */
+  /**
+   * Handles a "check", the event that makes the machine decide what the device should do now.
+   * Returns that decision.
+   */
   protected dispatchCheck(check: Event): Verdict {
     this.dispatch(check);
 

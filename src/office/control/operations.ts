@@ -1,5 +1,8 @@
 // The API operations of the control feature. They list actuators, set manual overrides, and preview
 // rules and thermostats against a room's history.
+//
+// Any Pi can receive a request to switch, but only the actuator's "serving" Pi controls it. So the
+// request is stored in a replicated table, and we wait briefly for that Pi to act on it.
 
 import * as v from "valibot";
 import { parseDuration } from "#base/time/duration";
@@ -89,13 +92,16 @@ export const controlOperations: readonly Operation<Control>[] = [
       const { body, caller, context } = call;
       const before = orRefuse(actuators.find(...resolveParams(call)));
       const forMs = body.for === undefined ? undefined : parseDuration(body.for);
+      // The ticket lets the serving Pi tell the request's age, so that it doesn't obey an old one.
       const request = { state: body.state, forMs, ticket: actuators.ticketOf(before) };
       await caller.change([switchTable.change(before, request)]);
 
-      const asked = orRefuse(actuators.find(before.room, before.actuator));
+      const afterRequest = orRefuse(actuators.find(before.room, before.actuator));
       const hasSwitched = (view: ActuatorView) =>
         !actuators.hasPendingRequest(view) && view.state === view.desired;
-      return documentsIn(context)(await waitForActuator(asked, hasSwitched, actuators, context));
+      return documentsIn(context)(
+        await waitForActuator(afterRequest, hasSwitched, actuators, context),
+      );
     },
   }),
   operation({
@@ -147,7 +153,9 @@ export const controlOperations: readonly Operation<Control>[] = [
         if (degC !== undefined) orRefuse(checkTargetRange("temperature", degC));
 
       const isAuto = thermostats.policyOf(room)?.mode === "auto";
-      // A proposed temperature only applies to the requested kind, so we don't use "auto" with it.
+      // "auto" has one comfort temperature for heating and another for cooling. A proposed
+      // `comfort` is meant for the requested kind, so it is simulated in the plain "heat" or "cool"
+      // mode.
       const current = thermostats.policyOf(room, isAuto && comfort === undefined ? "auto" : mode);
       const thermostat =
         current &&
@@ -202,8 +210,9 @@ async function waitForActuator(
   });
   if (!actuators.hasPendingRequest(view)) return view;
 
-  // The Pi's last forecast doesn't take the request into account, so we omit it.
+  // The serving Pi predicted the `next` change before it knew of the request, so we omit it.
   const { next: _outdated, ...known } = view;
+  // This reason says that the Pi hasn't responded yet. Its text is the same for "on" and "off".
   const reason = { type: "asked", node_name: view.node_name } as const;
   return { ...known, reason, because: explainInEnglish(reason, "on") };
 }

@@ -20,10 +20,11 @@ import { type SwitchEffect, type SwitchMachineEvent, transition } from "./machin
 import { MachineShell } from "./machine-shell.ts";
 
 /**
- * Controls one switch, such as a plug or a relay.
+ * Controls one switch, such as a plug or a relay. `ActuatorControl` documents the public members.
  *
- * This class is only the shell that does the I/O. It feeds events to the state machine in
- * `machine/`, which makes all decisions, and carries out the effects that the machine returns.
+ * This class only does the I/O. The inherited `dispatch` methods feed events to the state machine,
+ * which makes all decisions, and pass the effects that it returns to `perform`. `this.machine` is
+ * the machine's current state, and `this.call` is the latest call to the driver.
  */
 export class OwnActuator
   extends MachineShell<SwitchMachine, SwitchMachineEvent, SwitchEffect>
@@ -42,7 +43,10 @@ export class OwnActuator
     super(initialMachine(device, former), transition);
   }
 
-  /** The current state, if a Pi switched the device to it during a network partition. */
+  /**
+   * The current state, if a Pi switched the device to it during a network partition. Afterwards,
+   * this tells the other side that the change was a command, and not a button press.
+   */
   get switchedApart(): Switched | undefined {
     return this.machine.switchedApart;
   }
@@ -65,10 +69,12 @@ export class OwnActuator
     return name === "reading" || name === "switching";
   }
 
+  /** Whether the device is on, or might be on. */
   get mayRun(): boolean {
     return mayRun(this.machine, this.nowMs());
   }
 
+  /** Whether this process has tried to read the device, but has never received a response. */
   get isUnreached(): boolean {
     const { contact, reads } = this.machine;
     return contact.name === "unreachable" && !reads.hasReported;
@@ -87,6 +93,10 @@ export class OwnActuator
     this.dispatch(event);
   }
 
+  /**
+   * Makes a new decision, and reads or switches the device if that is due. `competitors` describes
+   * other Pis that may be switching it, and `hasOtherState` means that it is neither on nor off.
+   */
   check(policy: ActuatorPolicy, measured: MeasuredFacts): Verdict {
     const competitors = this.ports.competitors();
     const hasOtherState = this.driver.hasOtherState === true;
@@ -120,6 +130,7 @@ export class OwnActuator
         this.call = this.switch(effect.to, effect.forMs);
         return this.call;
       case "request-check":
+        // This callback makes our owner call `check` immediately.
         this.ports.onAnswer();
         return undefined;
       case "release":
@@ -152,6 +163,7 @@ export class OwnActuator
     this.dispatch(result);
   }
 
+  /** Reverts the settings that we made on the device. */
   private async release(): Promise<void> {
     if (this.driver.release === undefined) return;
     // The device has been removed, so there is no place left to show a failure.

@@ -34,20 +34,28 @@ import {
 import { initialMachine, type Setpoint, type ValveMachine } from "./valve-machine/states.ts";
 import { transition, type ValveEffect, type ValveEvent } from "./valve-machine/transition.ts";
 
-/** Controls a radiator valve or an air conditioner. This class only does the I/O. */
+/**
+ * Controls a radiator valve or an air conditioner (a "unit"). This class only does the I/O:
+ * `dispatch` passes an event to the state machine, which returns effects for `perform` to carry
+ * out. `ActuatorControl` documents the members that all actuators have.
+ */
 export class OwnValve
   extends MachineShell<ValveMachine, ValveEvent, ValveEffect>
   implements ActuatorControl
 {
   readonly hasTimer = false;
 
-  /** `former` and `row` were left by an earlier process, or by the device's previous Pi. */
+  /**
+   * `former` is the remembered state and `row` the last published status. Both were left by an
+   * earlier process, or by the device's previous Pi.
+   */
   constructor(
     private readonly driver: ValveDriver,
     private readonly ports: ControlPorts,
     former?: ActuatorMemory,
     row?: ActuatorRecord,
   ) {
+    // Only the drivers of air conditioners have `turnOff`.
     const type = driver.turnOff === undefined ? "valve" : "unit";
     super(initialMachine(type, ports.clock.monotonicMs(), former, row), transition);
   }
@@ -83,6 +91,7 @@ export class OwnValve
     return mayRun(this.machine);
   }
 
+  /** Whether this process has tried to read the device, but has never received a response. */
   get isUnreached(): boolean {
     return this.isAwaitingDevice && !wasRead(this.machine);
   }
@@ -104,10 +113,12 @@ export class OwnValve
     return this.dispatchCheck({ type: "check", policy, measured, nowMs });
   }
 
+  /** Returns the milliseconds until the next check is needed. */
   dueMs(): Millis {
     return dueInMs(this.machine);
   }
 
+  /** Waits for the pending call, and releases the device. `how` says in which state to leave it. */
   async close(how: Parting): Promise<void> {
     this.dispatch({ type: "stop" });
     await this.call;
@@ -136,6 +147,7 @@ export class OwnValve
     try {
       const report = await awaitAnswer(timers, this.driver.read());
       const nowMs = clock.monotonicMs();
+      // `competitors` describes the other Pis that may be controlling the device in a partition.
       result = { type: "read-answered", report, nowMs, competitors: competitors() };
     } catch (error) {
       result = { type: "read-failed", fault: faultOfError(error) };

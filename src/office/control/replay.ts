@@ -71,18 +71,21 @@ export async function replay(
 
   const chart: RulePreviewDocument["points"][number][] = [];
   const totals = { onMs: 0, starts: 0, emptyMs: 0, unknownMs: 0, hasMotion: false };
-  let point = { atMs: fromMs, onMs: 0, sum: 0, count: 0 };
+  let chartPoint = { atMs: fromMs, onMs: 0, sum: 0, count: 0 };
 
-  // Each step's points have the order of these subjects: motion, the value, and then the windows.
+  // List the series to read from the history. Each step's `points` have the same order: motion, the
+  // measured value, and then, for a thermostat, each window contact that counts for the room.
   const subjects: Subject[] = [{ room, kind: "motion" }, ...(kind ? [{ room, kind }] : [])];
   for (const { sensorKey: key, kind, room: place, mountedOn, isRuledOut } of rooms.readings()) {
     if (!proposal.thermostat || place !== room || mountedOn !== "window" || isRuledOut) continue;
     subjects.push({ device: deviceOfSensor(key), channel: channelOf(key, kind), kind });
   }
 
+  // A period is one stretch of working hours, or the time between two of them.
   const periodAt = (atMs: Millis) => ({ ...workingPeriod(week, atMs), isEarly: false });
   let period = periodAt(fromMs);
   let state: Switched = "off";
+  // For each rule, how long the value has been beyond its limit, or null if it isn't.
   let standings: readonly (Standing | null)[] = [];
   const occupancyAt = pastOccupancy(halfLifeMs);
 
@@ -115,12 +118,13 @@ export async function replay(
           isWindowOpen: points.slice(2).some((contact) => contact && contact.mean < 0.5),
         },
       });
-      // Once an early start has begun, it lasts until working hours begin.
+      // A thermostat can start early, so that the room is ready for work. Once it has, that lasts
+      // until working hours begin.
       period.isEarly ||= decision.reason.type === "thermostat" && decision.reason.aim === "early";
 
       if (decision.state === "on") {
         totals.onMs += stepMs;
-        point.onMs += stepMs;
+        chartPoint.onMs += stepMs;
         if (state === "off") totals.starts += 1;
         if (occupancyState === "empty") totals.emptyMs += stepMs;
       }
@@ -128,17 +132,17 @@ export async function replay(
       totals.hasMotion ||= occupancyState !== undefined;
       ({ state, standings } = decision);
 
-      point.sum += value ?? 0;
-      if (isKnown) point.count += 1;
+      chartPoint.sum += value ?? 0;
+      if (isKnown) chartPoint.count += 1;
 
       // Several steps of the history are combined into one point of the chart.
-      if (atMs + stepMs < Math.min(point.atMs + pointMs, toMs)) continue;
-      const mean = point.count === 0 ? null : +(point.sum / point.count).toFixed(2);
-      const share = +(point.onMs / pointMs).toFixed(2);
+      if (atMs + stepMs < Math.min(chartPoint.atMs + pointMs, toMs)) continue;
+      const mean = chartPoint.count === 0 ? null : +(chartPoint.sum / chartPoint.count).toFixed(2);
+      const share = +(chartPoint.onMs / pointMs).toFixed(2);
       // If the preview depends on a reading, its chart begins at the first value.
       if (chart.length > 0 || mean !== null || !kind)
-        chart.push([instant(point.atMs), mean, share]);
-      point = { atMs: atMs + stepMs, onMs: 0, sum: 0, count: 0 };
+        chart.push([instant(chartPoint.atMs), mean, share]);
+      chartPoint = { atMs: atMs + stepMs, onMs: 0, sum: 0, count: 0 };
     }
   }
 

@@ -39,7 +39,8 @@ export function updateStanding(
   const slack = before?.state === "active" ? rule.hysteresis : 0;
   if (!isBeyond(bounds, reading, slack)) return undefined;
 
-  // A target may be newer than the reading, so for a target we start counting now.
+  // The value has been beyond a fixed limit since it was measured. A target may have been set after
+  // that, so for a limit that depends on a target, we start counting now.
   const lastedMs = before?.lastedMs ?? (bounds.dependsOn === "target" ? 0 : reading.ageMs);
   return { lastedMs, state: lastedMs >= rule.forMs ? "active" : "waiting" };
 }
@@ -66,7 +67,11 @@ interface Bounds {
   readonly dependsOn: "rule" | "target";
 }
 
-/** Returns a rule's upper and lower limits in a room, which can depend on the room's target. */
+/**
+ * Returns a rule's upper and lower limits in a room. For example, `aboveTarget: 2` and a target of
+ * 21 give an upper limit of 23. If the rule also has a fixed limit, the stricter one applies. A
+ * missing limit is infinite.
+ */
 export function boundsOf(rule: Rule, { targets }: RoomFacts): Bounds {
   const { above = Infinity, below = -Infinity, aboveTarget, belowTarget } = rule;
   const target = Number(targets.find(({ kind }) => kind === rule.kind)?.value ?? Number.NaN);

@@ -79,7 +79,7 @@ export const actuatorSchema = v.object({
 });
 export type ActuatorDocument = v.InferOutput<typeof actuatorSchema>;
 
-const RUN_ALLOWED = "Use a duration such as 30min or 2h.";
+const DURATION_ERROR = "Use a duration such as 30min or 2h.";
 
 export const switchBody = v.pipe(
   v.strictObject({
@@ -88,7 +88,7 @@ export const switchBody = v.pipe(
       "The state to switch to. Use `auto` to return control to rules and targets.",
     ),
     for: optionalField(
-      v.pipe(v.string(RUN_ALLOWED), v.regex(DURATION_PATTERN, RUN_ALLOWED)),
+      v.pipe(v.string(DURATION_ERROR), v.regex(DURATION_PATTERN, DURATION_ERROR)),
       "How long the override lasts, from `1min` to `7d`. Defaults to one hour, or to the " +
         "maximum run time if that is shorter.",
     ),

@@ -1,9 +1,14 @@
 // The control loop. It opens a driver and a controller for each actuator that this Pi serves. Every
 // few seconds, and whenever something urgent changes, it collects the facts, runs each controller's
 // check, and publishes the result. It also handles failover between Pis.
-//
-// A Pi "serves" an actuator while it is responsible for switching it. A "clone" is a Pi that has
-// the same identity as another Pi, for example because its SD card was copied.
+// - A Pi "serves" an actuator while it is responsible for switching it.
+// - An actuator's "row" is the state that its Pi publishes. The next Pi to serve it resumes from
+//   there.
+// - A "trip" means that a plug's own protection has switched it off, for example on overload.
+// - A "press" is a manual override that someone made on the device itself.
+// - "Competitors" are unreachable Pis that may be switching the same network device.
+// - A "clone" has the same identity as another Pi, for example because its SD card was copied.
+// - `mesh.isForgotten` means that this Pi has been removed from the office.
 
 import { diagnose } from "#base/problems/diagnoses";
 import { DiagnosisError } from "#base/problems/diagnosis";
@@ -78,9 +83,13 @@ interface OpenActuator {
   readonly device: ActuatorDevice;
   readonly control: ActuatorControl;
   readonly publisher: ActuatorPublisher;
+  /** Turns the last request that someone has stored into a manual override. */
   readonly request: LastRequest;
+  /** Detects a heater or cooler that runs without changing its room's temperature. */
   readonly effect: EffectWatch;
+  /** Restricts a heater that has run for its maximum time without warming a very cold room. */
   readonly limit: RunLimit;
+  /** The inputs and the decision of the last check. */
   checked?: Checked;
   /** A decision that is being sent to a lamp, and the deadline for writing it. */
   unwritten?: { readonly checked: Checked; readonly untilMs: Millis } | undefined;
@@ -195,13 +204,14 @@ export class ServedActuators implements Service {
 
     const nowMs = this.nowMs();
     this.missing.poll();
-    this.findServed(nowMs);
+    this.updateServed(nowMs);
 
     const served = [...this.served.values()];
     const ready = served.filter(({ fromMs }) => fromMs <= nowMs);
     this.pollIn(ready.length < served.length ? SECOND_MS : CHECK_MS);
 
     this.requests.noteWrites(nowMs);
+    // Open a driver for each of these actuators, and close all others.
     void this.drivers.follow(
       ready.map(({ device: { id, config } }) => {
         const password = passwordTable.get(replica, id);
@@ -214,7 +224,7 @@ export class ServedActuators implements Service {
   }
 
   /** Updates the served actuators, delaying any that another Pi may still be controlling. */
-  private findServed(nowMs: Millis): void {
+  private updateServed(nowMs: Millis): void {
     const { replica, self, mesh } = this.context;
     const otherPiCount = [...replica.origins()].length - 1;
     // A Pi is searching if it has just started, and hasn't reached any other Pi yet.
@@ -229,10 +239,12 @@ export class ServedActuators implements Service {
       const isShared = isInNetwork(device) && otherPiCount > 0;
       if (isShared && mesh.isClone) continue;
 
+      // Choose when a newly served actuator may be switched. While this Pi is still searching, each
+      // poll postpones that time again.
       let fromMs = before.get(device.id)?.fromMs;
       if (fromMs === undefined || (isSearching && fromMs > nowMs)) {
-        const mayBeServed = isSearching || this.needsHandover(device, nowMs);
-        fromMs = isShared && mayBeServed ? nowMs + HANDOVER_MS : nowMs;
+        const mayBeServedElsewhere = isSearching || this.needsHandover(device, nowMs);
+        fromMs = isShared && mayBeServedElsewhere ? nowMs + HANDOVER_MS : nowMs;
       }
       this.served.set(device.id, { device, fromMs });
     }
@@ -286,6 +298,7 @@ export class ServedActuators implements Service {
 
     const effect = new EffectWatch();
     const limit = new RunLimit(former?.value);
+    // `heard` identifies the last request that was already handled.
     const heard = former?.value.heard;
     const request = new LastRequest(context, this.requests, control, device, heard, () => {
       control.handle({ type: "trip-reset" });

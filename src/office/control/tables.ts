@@ -13,7 +13,10 @@ import { generationSchema, isForFormerDevice } from "../settings/device-generati
 /** How many switch events to keep for each actuator. For a heater, this covers about a day. */
 export const SWITCH_EVENTS_MAX = 24;
 
-/** A ring buffer of each actuator's recent changes, in which a new event replaces the oldest. */
+/**
+ * A ring buffer of each actuator's recent changes, in which a new event replaces the oldest.
+ * `place` is the event's slot in the buffer.
+ */
 export const switchEventTable = singleWriterTable({
   name: "switch-event",
   key: keyOfParts({ actuator: nameKey, place: numberKey(SWITCH_EVENTS_MAX - 1) }),
@@ -22,7 +25,10 @@ export const switchEventTable = singleWriterTable({
 
 const SPAN_ALLOWED = "Use a duration from 1min to 7d.";
 
-/** The last manual request for each actuator. `last-request.ts` decides whether it applies. */
+/**
+ * The last manual override that someone requested for each actuator. It lasts for `forMs`, and
+ * "auto" ends it. `last-request.ts` decides whether the request still applies.
+ */
 export const switchTable = lwwMap({
   name: "switch",
   key: keyOfParts({ room: nameKey, actuator: nameKey }),
@@ -35,9 +41,12 @@ export const switchTable = lwwMap({
         v.maxValue(OVERRIDE_MS_MAX, SPAN_ALLOWED),
       ),
     ),
-    /** Lets the serving Pi determine the request's age. See `last-request.ts`. */
+    /**
+     * Lets the Pi that controls the actuator tell the request's age without trusting a clock, so
+     * that a request that arrives hours late doesn't start a heater.
+     */
     ticket: v.string(),
-    /** See `settings/device-generations.ts`. */
+    /** Says which device is meant, in case it is deleted and a new device gets the same ID. */
     generation: v.optional(generationSchema),
   }),
   log: "with value",

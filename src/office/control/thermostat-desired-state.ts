@@ -1,8 +1,10 @@
 // Decides the desired state of heaters and coolers, and keeps them from running at the same time.
 // `decide.ts` calls this module and then applies the safety limits. Both modules are pure.
-//
-// A "claim" is the priority of a device's request to run, which decides between a room's heating
-// and its cooling. A "unit" is an air conditioner. `doubt` says why a reading can't be trusted.
+// - `policy` holds a device's settings, and `facts` its current state and that of its room.
+// - A "claim" is the priority of a device's request to run, which decides between a room's heating
+//   and its cooling. From low to high, the claims are none, schedule, person and frost.
+// - A "unit" is an air conditioner.
+// - `doubt` says why a reading can't be trusted, and is undefined if it can.
 
 import type { Switched } from "#base/readings/actuator";
 import { SECOND_MS } from "#base/time/time";
@@ -16,8 +18,8 @@ import type { Reason } from "./shared/actuator-reason.ts";
 export const HEATING = { start: -0.3, stop: 0 };
 const COOLING = { start: 0.8, stop: 0.2 };
 /**
- * An air conditioner is turned on when its room is `start` °C short of the target, and off when it
- * has overshot by `-stop` °C. In between, it regulates itself and needs no commands.
+ * An air conditioner is turned on when its room is more than 0.3 °C short of the target, and off
+ * when it has overshot by 1.5 °C. In between, it regulates itself and needs no commands.
  */
 const UNIT = { start: 0.3, stop: -1.5 };
 /** A manually started heater stops at this temperature, unless its room's target is higher. */
@@ -90,15 +92,16 @@ export function thermostatDesiredState(
     isHeating: isOn && kind === "heating",
   });
 
-  // A new air conditioner keeps its own settings, unless a manual override or frost requires a
-  // change.
+  // An air conditioner is "left alone" until someone first uses its thermostat. It keeps its own
+  // settings, unless a manual override or frost requires a change.
   const mustHandleFrost = state === "frost" && (unit?.mayHeat || isOn);
   if (unit?.isLeftAlone && override?.reason.type !== "manual" && !mustHandleFrost) {
     const reason: Reason = { type: "left-alone" };
     return withClaim({ state: facts.state, reason, haste: "soft" }, CLAIMS.person);
   }
   if (kind === "heating" && unit?.mayHeat === false) {
-    // The unit isn't allowed to heat, so only its remote control can have put it in that mode.
+    // We may not use this unit for heating, so switch it off. The exception is heating that someone
+    // has chosen on the remote control ("at-device"), as long as frost protection isn't active.
     if (override?.reason.type !== "at-device" || state === "frost") {
       return off({ type: "other-mode" });
     }
@@ -167,8 +170,8 @@ function regulateValve({ aim, target, value, doubt }: Regulation): Claimed {
 }
 
 /**
- * Marks a reason as standby. No other state is added, because stored switch events contain a hash
- * of their reason, which must stay the same.
+ * Adds the thermostat's state to a reason, but only if it is "standby". Stored switch events
+ * contain a hash of their reason, and adding the other states would change those hashes.
  */
 function markStandby(aim: Aim["state"]): { readonly aim?: "standby" } {
   return aim === "standby" ? { aim } : {};
@@ -220,6 +223,7 @@ function stopIfTooWarm(
   const value = trustedTemperature(facts);
   if (kind !== "heating" || isValve || override.state === "off" || value === undefined) return;
 
+  // `today` is a temperature or a preset that someone has chosen for the rest of the day.
   const today = facts.thermostat?.today;
   const target = typeof today === "number" ? today : thermostat?.comfort;
   const limit = Math.max(OVERRIDE_DEGC_MAX, target ?? -Infinity);
@@ -231,9 +235,12 @@ function stopIfTooWarm(
 }
 
 /**
- * Keeps a room's heating and cooling from running together, even if different Pis serve them. A
+ * Keeps a room's heating and cooling from running together, even if different Pis control them. A
  * device waits while an opposite device might be running or has a higher claim. Heating wins a tie.
- * The returned `waited` must be passed to the next decision as its standing.
+ *
+ * Even the winner only starts after `CHANGEOVER_MS`. The returned `waited` is the timer for that,
+ * and null resets it. The caller passes it to the next decision as `standings[0]`, with the elapsed
+ * time added to `lastedMs`.
  */
 export function apartFromOpposite(
   { kind }: ActuatorPolicy,

@@ -1,9 +1,12 @@
 // Collects the inputs of `decide` for a heater or cooler: its room's thermostat, the demand of the
 // rooms that share it, and the state of any devices that would work against it.
-//
-// A "shared" device, such as a boiler, serves the rooms in its `for_rooms` setting. A "claim" is
-// the priority of a request to run, and `CLAIMS.frost` is the highest. A "job" is heating or
-// cooling.
+// - A "shared" device, such as a boiler, serves the rooms in its `for_rooms` setting.
+// - A room's "own" devices are those that its thermostat switches directly. They only include a
+//   shared device if the room has no valve or heater for itself.
+// - A "claim" is the priority of a request to run, and `CLAIMS.frost` is the highest.
+// - A "job" is heating or cooling, and a "unit" is an air conditioner.
+// - An actuator's "row" is the state that is published by the Pi that serves (controls) it.
+// - An "early start" is heating or cooling before working hours.
 
 import { type Fault, fault } from "#base/problems/fault";
 import type { Switched } from "#base/readings/actuator";
@@ -131,7 +134,11 @@ function coldestOf(served: ServedDevice, rooms: readonly string[]): MeasuredFact
     .map((reading) => readingFact(reading, served));
 }
 
-/** Returns the room for which a thermostat is running this device, if any, for `EffectWatch`. */
+/**
+ * Returns the room for which a thermostat is running this device, if any, so that `EffectWatch` can
+ * check that the room approaches its setpoint. Returns "paused" while a safety limit holds the
+ * device off.
+ */
 export function findRoomNeed(
   { use }: FeatureContext,
   { safetyLimits: { kind }, rooms }: ServedDevice,
@@ -141,6 +148,7 @@ export function findRoomNeed(
   if (reason.type === "max-run-time" || reason.type === "min-off-time") return "paused";
   if (kind === undefined || state === "off") return undefined;
 
+  // The reason "needed" means that a shared device is running for the room that the reason names.
   const key = reason.type === "needed" ? reason.room : ownRoom;
   const room = labelOf(rooms.find((view) => view.room === key) ?? { room: key });
   if (reason.type === "thermostat" || reason.type === "frost") {
@@ -208,7 +216,8 @@ function claimOfRoom(
     ({ config }) => !isAirConditioner(config.platform),
   );
 
-  // If the room has no device of its own, its thermostat asks the shared device directly.
+  // The shared device only counts as the room's own if there is no other. The room's thermostat
+  // then makes the claim directly.
   if (roomDevices.includes(device)) {
     const { policy, measured } = roomInputs(context, served, room);
     const facts = { ...measured, state, standings: [] };
@@ -218,13 +227,15 @@ function claimOfRoom(
   }
 
   const rows = roomDevices.flatMap((roomDevice) => currentActuatorRow(context, roomDevice) ?? []);
-  // A pump must not run against a valve that has failed to open.
+  // Otherwise, the room's own devices make the claim, but only while they are running. A pump must
+  // not run against a valve that has failed to open.
   const claims = rows.map((row) => {
     if (!isRunning(row)) return CLAIMS.none;
     if (row.valve === undefined) return (row.decision.state === "on" && row.claim) || CLAIMS.none;
 
-    // A valve follows its own thermometer, even for frost protection. But until it confirms that it
-    // has been turned down, it is open because of a setpoint that no one here has asked for.
+    // A valve opens by its own thermometer, even for frost protection, so an open valve normally
+    // has a claim. The exception is a valve that we have turned off, and that hasn't confirmed a
+    // setpoint since. It is only open because of an old setpoint.
     const isUnasked = row.decision.state === "off" && row.valve.setpoint === undefined;
     return isUnasked ? CLAIMS.none : (row.claim ?? CLAIMS.schedule);
   });
@@ -261,15 +272,17 @@ function combineOpposites(
     const isUnanswered = isInNetwork(other) && row?.isConfirmed !== 1;
     const mayBeElsewhere = isUnanswered && offline.length > 0;
     const isUnknown = pi === undefined || offline.includes(pi) || mayBeElsewhere;
-    // Cooling stops when the heater's state is unknown. This is what allows heating to go ahead
-    // when the cooler's state is unknown.
+    // If two Pis lose contact, one of them has to give way. The cooler does, by assuming that the
+    // heater is running with the highest claim. A heater can therefore go ahead when the cooler's
+    // state is unknown.
     if (kind === "cooling" && isUnknown) return { claim: CLAIMS.frost, mayRun: true, isUnknown };
 
     const rows = rowsOf(replica, other);
     const last = rows[0]?.value;
     // A device that no Pi serves either stays in its last state, or falls back to its safe state.
     const staysOn = pi === undefined && (last?.stays ? last.state : other.config.safe) === "on";
-    // During a partition, another Pi may have left a plug on that its current Pi can't reach.
+    // During a partition, another Pi may have left a plug on that its current Pi can't reach. After
+    // `TIMER_OVER_MS`, the plug's own timer has certainly expired.
     const isLeftOn =
       isUnanswered &&
       rows.some(({ value, heardMs }) => value.mayRun === 1 && nowMs < heardMs + TIMER_OVER_MS);

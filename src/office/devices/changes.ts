@@ -1,4 +1,5 @@
-// Builds the changes that store a device's settings, and finds the devices that changes remove.
+// Builds the changes that store a device's settings, and finds out which devices a request removes.
+// A `Change` is a pending write to one row. If it has no value, it deletes the row.
 
 import type { Change } from "#base/change";
 import { takePassword } from "#firmware-bridge/actuators/url-password";
@@ -44,8 +45,10 @@ export function enteredDeviceChanges(
 
 /**
  * Returns the IDs of the devices that these changes remove, so that each feature can delete its
- * data about them. Reusing the ID of a deleted device counts too, because the Pi that deleted the
- * device may not have known about all of its data.
+ * data about them.
+ *
+ * It also includes a deleted device's ID that is now being reused. The Pi that deleted the old
+ * device may not have known about all of its data, and the new device must not inherit the rest.
  */
 export function endedDevices(changes: readonly Change[], replica: Replica): string[] {
   return deviceTable

@@ -1,5 +1,6 @@
 // Builds the office's list of devices, and decides which Pis serve each device. To "serve" a device
-// is to talk to it and publish its values.
+// is to talk to it and publish its values. A device's "own Pi" is the one in its settings
+// (`device.pi`).
 //
 // The list contains the devices that administrators have added ("adopted"), and the wired sensors
 // that Pis have discovered and use automatically. Every Pi computes the assignments from the same
@@ -7,6 +8,9 @@
 //
 // Where any Pi would do, they are ranked by rendezvous hashing: by a hash of the device's ID and
 // the Pi's ID. That spreads the devices evenly, and moves few of them when a Pi fails.
+//
+// `ofTables` caches a function's result until one of the listed tables changes, and `oncePer`
+// caches it for each argument.
 
 import { groupBy } from "#base/group-by";
 import { type NodeId, shortId } from "#base/id";
@@ -60,6 +64,7 @@ export const DEVICE_SOURCES = [deviceTable, discoveredTable, successorTable];
 /** Returns all devices by ID. It returns the same map until a device may have changed. */
 export const officeDevices = ofTables(DEVICE_SOURCES, (replica): ReadonlyMap<string, Device> => {
   const devices = new Map<string, Device>();
+  // `successorTable` maps each replaced Pi to the Pi that has taken over its devices.
   const replaced = new Set(successorTable.rows(replica).map(({ key }) => key));
   for (const row of deviceTable.rows(replica)) {
     const device = adoptedDevice(row);
@@ -67,10 +72,12 @@ export const officeDevices = ofTables(DEVICE_SOURCES, (replica): ReadonlyMap<str
     devices.set(device.id, replaced.has(device.pi) ? withCurrentPi(replica, device) : device);
   }
 
-  const isAdopted = usedBy(devices.values());
+  const isUsedByAdoptedDevice = usedBy(devices.values());
   const automatic = allDiscovered(replica).filter(
     (discovered) =>
-      discovered.isAutomatic === 1 && !isAdopted(discovered) && !wasRemoved(replica, discovered),
+      discovered.isAutomatic === 1 &&
+      !isUsedByAdoptedDevice(discovered) &&
+      !wasRemoved(replica, discovered),
   );
   for (const claims of groupBy(automatic, ({ id }) => id).values()) {
     for (const discovered of claims) {
@@ -88,6 +95,7 @@ export const officeDevices = ofTables(DEVICE_SOURCES, (replica): ReadonlyMap<str
 
 /** Whether an administrator has ever added a device with this ID, even if it was later deleted. */
 export function wasEverAdopted(replica: Replica, id: string): boolean {
+  // `winner` returns the write that is in effect for a row, even if that is a deletion.
   return deviceTable.winner(replica, deviceTable.entryKey(id)) !== undefined;
 }
 
@@ -165,7 +173,10 @@ function withCurrentPi(replica: Replica, device: Device): Device {
   return pi === device.pi ? device : { ...device, pi, settings: { ...device.settings, pi } };
 }
 
-/** Returns how Pis reach a device, or undefined if it is wired to a Pi. */
+/**
+ * Returns how Pis reach a device ("network", "radio", or "broker" for MQTT), or undefined if it is
+ * wired to a Pi.
+ */
 export function reachOf(device: Device): Platform["reach"] {
   if (device.role === "sensor") return (SENSOR_PLATFORMS[device.config.platform] as Platform).reach;
   const platform: ActuatorPlatform = ACTUATOR_PLATFORMS[device.config.platform];
@@ -252,7 +263,8 @@ function rankPis(device: Device, pis: readonly NodeId[], replica: Replica): read
 
 /**
  * Returns those of a device's `reportingPis` that should be listening now. For an MQTT sensor, the
- * first Pi listens alone while it is online and has marked the sensor in `frequentTable`.
+ * first Pi listens alone while it is online, and says in `frequentTable` that values arrive often
+ * enough for a short gap not to matter.
  */
 export function listeningPis(
   device: Device,

@@ -2,10 +2,11 @@
 //
 // Most of this data comes from the device itself, which anyone may have put on the network or in
 // radio range. So the settings of a discovered device can only identify its hardware, and can never
-// specify a room or a safety limit.
+// specify a room or a safety limit. For a wireless or network platform, `discoverableOf` returns
+// the allowed settings and the way to derive an ID. It returns undefined for a wired platform.
 //
-// In a row, `what` describes the device, and `where` says where it is connected, such as "i2c-1
-// 0x76".
+// In a row, `what` describes the device, and `where` says where it is connected, such as an I2C bus
+// and address. An "automatic" device is used without anyone having to add it.
 
 import * as v from "valibot";
 import { cutToBytes } from "#base/bytes/bytes";
@@ -178,7 +179,8 @@ const originalId = ({ config }: DeviceConfig) => ("channels" in config ? config.
  * device.
  */
 export function usedBy(devices: Iterable<DeviceConfig>): (discovered: DiscoveredDevice) => boolean {
-  // Compare IDs too, because a device keeps its discovered ID when someone changes its channels.
+  // A device's hardware key can change when someone chooses other channels for it. Its ID still
+  // equals the key under which it was discovered, so collect the IDs too.
   const used = new Set(
     [...devices].flatMap((device) => [cachedHardwareOf(device), originalId(device)]),
   );

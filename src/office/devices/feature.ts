@@ -1,12 +1,13 @@
-// The devices feature knows the office's sensors and actuators, which Pi serves each of them, and
-// whether they are working.
+// The devices feature knows the office's sensors and actuators, whether they are working, and which
+// Pi "serves" each of them, by talking to it and publishing its values.
 //
 // Administrators write one row for each device. The `sensors` and `control` features run the
 // drivers, and report their problems, battery levels and signal strengths to this feature.
 //
 // When a Pi fails, the other Pis keep its last readings, which become stale after a while, and its
-// network devices fail over to another Pi. A sensor that broadcasts is served by three Pis. If an
-// MQTT sensor frequently sends slowly changing values, two of the three only stand by.
+// network devices fail over to another Pi. A Bluetooth or MQTT sensor is served by up to three Pis
+// at once. If an MQTT sensor sends often, and has no events such as motion that could be missed,
+// only one of them listens.
 
 import type { Feature } from "#feature/feature";
 import { endedDevices } from "./changes.ts";
@@ -29,7 +30,8 @@ export const devicesFeature: Feature<Devices> = {
     endedDevices(changes, context.replica)
       .filter((id) => passwordTable.get(context.replica, id) !== undefined)
       .map((id) => passwordTable.change(id)),
-  // A sensor that is used automatically has no row, so edits start from its discovered settings.
+  // A Pi uses the wired sensors that it discovers without anyone adding them. Such a sensor has no
+  // row, so its first edit starts from the discovered settings.
   defaultsOf: (entryKey, { context }) =>
     officeDevices(context.replica).get(deviceTable.keyOf(entryKey) ?? "")?.settings,
   problems: (devices) => [...deviceProblems(devices), ...confirmationProblems(devices)],

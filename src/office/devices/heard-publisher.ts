@@ -1,6 +1,9 @@
 // Publishes how this Pi receives each wireless device: the signal strength, the battery level, and
-// the channels that users can choose from. The Pis use the signal strengths to decide which of them
-// listen to a Bluetooth sensor. Small changes are ignored, so that the rows are rarely rewritten.
+// the channels that users can choose from, such as two temperature probes. Small changes are
+// ignored, so that the rows are rarely rewritten.
+//
+// Any Pi in range "hears" a Bluetooth sensor. The three (`LISTENERS_MAX`) with the strongest signal
+// "serve" it, which means that they listen to it and publish its readings.
 
 import type { Service } from "#base/service";
 import { DAY_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
@@ -16,9 +19,9 @@ type Heard = Parameters<typeof heardTable.encode>[0];
 const CHECK_MS = 3 * SECOND_MS;
 const BATTERY_STEP_PERCENT = 5;
 /**
- * How long a signal strength stays valid, depending on when the sensor sends. For a regular sender,
- * this covers two Bluetooth surveys, so other Pis take over a moved sensor before it is reported as
- * silent.
+ * How long a signal strength stays valid, for sensors that send regularly and for those that only
+ * send changes. Even a Pi that serves no Bluetooth sensor scans every 4.5 minutes. Ten minutes
+ * cover two such scans, so other Pis take over a moved sensor before it is reported as silent.
  */
 const SIGNAL_MS = { regularly: 10 * MINUTE_MS, changes: DAY_MS };
 /** The serving Pis keep a signal this much longer, so that a dead sensor stays assigned to them. */
@@ -51,7 +54,10 @@ export class HeardPublisher implements Service {
     });
   }
 
-  /** Marks the sensors that send so frequently that this Pi, their first listener, is enough. */
+  /**
+   * Marks the sensors that send so often that they need only one listening Pi. Only a sensor's
+   * first Pi writes this mark, and its other Pis can then stop listening.
+   */
   private writeFrequent(): void {
     const { context } = this.devices;
     const { replica, self } = context;
@@ -126,9 +132,11 @@ export class HeardPublisher implements Service {
     const scanner = this.drivers.bluetooth?.scanner;
     const sender = scanner?.senders.get(config.mac);
     const lastsMs = SIGNAL_MS[config.sends] + (isServed ? SERVING_BONUS_MS : 0);
+    // Just after a restart, the scanner hasn't heard the sensor yet. The published signal then
+    // stays valid as if we had heard it at the start.
     const isHeard = !scanner?.problem && nowMs - (sender?.heardMs ?? this.startedMs) < lastsMs;
-    const heard = isHeard ? (sender?.signal.value ?? before?.signal) : undefined;
-    const signal = ignoreSmallChange(heard, before?.signal, SIGNAL_STEP_DB);
+    const currentSignal = isHeard ? (sender?.signal.value ?? before?.signal) : undefined;
+    const signal = ignoreSmallChange(currentSignal, before?.signal, SIGNAL_STEP_DB);
 
     // The fourth-nearest Pi also publishes its signal, so that it can replace a failed listener.
     const nearer = this.devices.signalsOf(id).filter((other) => other > (signal ?? 0));

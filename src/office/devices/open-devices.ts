@@ -15,7 +15,10 @@ interface Opener<C, T> {
 export class OpenDevices<C extends { readonly name: string }, T> {
   /** The open drivers, by device ID. */
   readonly opened = new Map<string, T>();
-  /** Why a device could not be opened. */
+  /**
+   * The reason why each failed device couldn't be opened. It is only retried if its settings
+   * change.
+   */
   readonly failures = new Map<string, Fault>();
   /** Resolves once the open drivers match the last list that was passed to `follow`. */
   settled: Promise<void> = Promise.resolve();
@@ -35,11 +38,11 @@ export class OpenDevices<C extends { readonly name: string }, T> {
   private async reconcile(): Promise<void> {
     const { opened, failures, settings, opener, wanted } = this;
     const next = new Map(wanted.map((config) => [config.name, JSON.stringify(config)]));
-    const ended = [...settings].filter(([id, json]) => next.get(id) !== json);
+    const removedOrChanged = [...settings].filter(([id, json]) => next.get(id) !== json);
 
     // Closing comes first, because a new device may need the same pin.
     await Promise.all(
-      ended.map(([id]) => {
+      removedOrChanged.map(([id]) => {
         const driver = opened.get(id);
         for (const map of [opened, failures, settings]) map.delete(id);
         return driver && opener.close(driver);

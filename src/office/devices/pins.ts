@@ -40,7 +40,8 @@ export function linesOf({ config }: DeviceConfig): readonly (readonly [string, n
 }
 
 /**
- * Returns a device's GPIO chip, or undefined if it has none or uses the chip of the Pi's header.
+ * Returns a device's GPIO chip, or undefined if it has none or uses the chip of the Pi's header,
+ * whose label begins with "pinctrl-".
  */
 export function otherChip({ config }: DeviceConfig): string | undefined {
   return "chip" in config && !config.chip?.startsWith("pinctrl-") ? config.chip : undefined;
@@ -64,7 +65,8 @@ export function pinWarning(device: DeviceConfig): string | undefined {
   const usedPins = PINS.filter((pin) => lines.some(([, line]) => line === pin.gpio));
 
   for (const { label, bus, at_start } of usedPins) {
-    // An inverted relay is on while its pin is low, and any other relay while its pin is high.
+    // Warn if the pin's level at power-on turns on a relay that should be off. An inverted relay is
+    // on while its pin is low, and any other relay while its pin is high.
     const startsLow = at_start === "low";
     if (config.platform === "relay" && config.safe === "off" && config.inverted === startsLow) {
       const better = config.inverted ? "a pin from GPIO5 to GPIO8" : "a pin from GPIO16 to GPIO27";

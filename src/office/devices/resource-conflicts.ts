@@ -25,7 +25,10 @@ interface Claim {
   readonly key: string;
   /** The resource's name, such as "GPIO17". It is also used in error messages. */
   readonly resource: string;
-  /** Two devices can only share the resource if both set this to the same value. */
+  /**
+   * Two devices can only share the resource if both set this to the same value. For example, all
+   * I2C sensors share GPIO2 as "I2C", but a relay can't use that pin too.
+   */
   readonly sharedAs?: string | undefined;
 }
 
@@ -73,7 +76,8 @@ function refuseDevice(status: number, id: string, mistake: InputMistake): Refuse
 /**
  * Returns the reason for each device that no Pi may open, by device ID. Such devices result from
  * changes that were made on both sides of a network partition. In a conflict, a device that an
- * administrator added beats an automatic one, and otherwise the lower ID wins.
+ * administrator added ("adopted") beats an automatic one, and otherwise the lower ID wins. The
+ * result is cached until a device changes.
  */
 export const blockedDevices = ofTables(
   DEVICE_SOURCES,
@@ -126,8 +130,8 @@ class TakenResources {
       ...officeWideClaims(device).map((claim) => [claim.resource, claim] as const),
     ];
 
-    for (const [place, { key, resource, sharedAs }] of wanted) {
-      const owner = this.owners.get(place);
+    for (const [resourceId, { key, resource, sharedAs }] of wanted) {
+      const owner = this.owners.get(resourceId);
       if (owner === undefined || (sharedAs !== undefined && sharedAs === owner.sharedAs)) continue;
 
       // A wireless device is claimed by an internal ID, which would mean nothing to the user.
@@ -136,7 +140,8 @@ class TakenResources {
       return { place: [key], detail, ...reason("already-used", { device: owner.name }) };
     }
 
-    for (const [place, claim] of wanted) this.owners.set(place, { ...claim, name: device.name });
+    for (const [resourceId, claim] of wanted)
+      this.owners.set(resourceId, { ...claim, name: device.name });
     return undefined;
   }
 }
@@ -158,6 +163,8 @@ function findMistake(device: DeviceConfig): InputMistake | undefined {
     };
   }
 
+  // A "line" is a GPIO number. We can only check those on the Pi's header, not those of other
+  // chips.
   const headerLines = otherChip(device) === undefined ? linesOf(device) : [];
   for (const [key, line] of headerLines) {
     const pin = PINS.find(({ gpio }) => gpio === line);
@@ -172,22 +179,23 @@ function findMistake(device: DeviceConfig): InputMistake | undefined {
 /** Returns the pins, addresses and ports that a device needs on its Pi. */
 function wiredClaims(device: DeviceConfig): readonly Claim[] {
   const { config } = device;
-  const bus = (name: Bus) =>
+  // A bus has fixed pins, so a conflict is reported for the setting `node`, which selects the Pi.
+  const busPinClaims = (name: Bus) =>
     BUS_LINES[name].map((line) => ({ key: "node", resource: `GPIO${line}`, sharedAs: name }));
   if (config.platform === "iio") return [{ key: "device", resource: config.device ?? "the chip" }];
   if (config.platform === "w1") {
-    return [{ key: "id", resource: config.id ?? "the thermometer" }, ...bus("1-Wire")];
+    return [{ key: "id", resource: config.id ?? "the thermometer" }, ...busPinClaims("1-Wire")];
   }
 
   if (config.platform === "serial") {
     const port = { key: "path", resource: config.path };
-    return HEADER_PORT.test(config.path) ? [port, ...bus("UART")] : [port];
+    return HEADER_PORT.test(config.path) ? [port, ...busPinClaims("UART")] : [port];
   }
 
   if ("i2cBus" in config) {
     const resource = `the address 0x${config.address.toString(16)} on I2C bus ${config.i2cBus}`;
     // Bus 1 is the I2C bus on the Pi's header.
-    const wires = config.i2cBus === 1 ? bus("I2C") : [];
+    const wires = config.i2cBus === 1 ? busPinClaims("I2C") : [];
     if (config.platform !== "ads1115") return [{ key: "address", resource }, ...wires];
     // Each input of an analogue-to-digital converter can be a separate sensor.
     const input = { key: "channel", resource: `input ${config.channel} of ${resource}` };

@@ -32,8 +32,9 @@ export interface IndexedSample {
   /** Increases whenever the readings change. */
   version: number;
   /**
-   * The sums of the readings' times, which reveal whether any reading is new. The first is on the
-   * writer's wall clock, and the second on this Pi's monotonic clock.
+   * The sums of the times at which the readings were taken. They serve as a checksum: if a sum
+   * changes, some reading is new. The first is on the writer's wall clock, and the second on this
+   * Pi's monotonic clock.
    */
   writtenSumMs: Millis;
   measuredSumMs: Millis;
@@ -66,6 +67,7 @@ export class SampleIndex {
   /** Brings the index up to date, and returns the current samples. */
   layout(): SampleLayout {
     const { replica, nodes } = this;
+    // Forget the nodes whose state the replica has deleted or replaced.
     for (const node of nodes.keys()) {
       if (replica.state(node.origin) === node) continue;
       nodes.delete(node);
@@ -128,6 +130,7 @@ export class SampleIndex {
     const byRoom = new Map<string, IndexedSample[]>();
     for (const sample of all) {
       const device = devices.get(sample.deviceId);
+      // Some kinds are only recorded in the history, and never shown for a room.
       const shown = sample.channels.filter(({ kind }) => !isHistoryKind(kind));
       for (const room of new Set(shown.map((channel) => roomOfReading(channel, device)))) {
         const samples = byRoom.get(room) ?? [];
@@ -192,7 +195,9 @@ function noteReadings(sample: IndexedSample, held: HeldEntry, { readings }: Stor
   for (const reading of readings) {
     writtenSumMs += writtenAt(held.entry, reading);
     measuredSumMs += held.heardMs - reading.ageMs;
-    // `lateMs` is the age at the first write, so a greater age means that this is a later copy.
+    // `lateMs` is the reading's age when it was first written, so a greater age means that this is
+    // a later copy. A copy made after a restart (`restored`) has an unknown age, and counts as a
+    // change.
     isOnlyRewritten &&= reading.ageMs > (reading.lateMs ?? 0) && reading.restored !== 1;
   }
 

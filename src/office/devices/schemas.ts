@@ -73,7 +73,10 @@ export const deviceSchema = v.object({
 });
 export type DeviceDocument = v.InferOutput<typeof deviceSchema>;
 
-/** The setting `counts_for_room`. See `shared/counting.ts`. */
+/**
+ * The setting `counts_for_room`, which says whether a sensor affects its room's values. A probe in
+ * a fridge doesn't, for example. It is set for the whole device or for each of its values.
+ */
 export const countingSchema = v.union([
   v.boolean(),
   v.record(v.string(), v.union([v.boolean(), v.literal("unconfirmed")])),

@@ -1,9 +1,9 @@
-// The running devices feature. It keeps track of which devices this Pi serves as devices are edited
-// and other Pis come and go, and publishes the problems of those devices. `devices.ts` has the
-// rules for assigning devices to Pis.
+// Keeps track of which devices this Pi serves as devices are edited and other Pis come and go, and
+// publishes the problems of those devices. `devices.ts` has the rules for assigning devices to Pis.
 //
-// To "serve" a device is to talk to it and publish its values. A Pi is "absent" once it has been
-// unreachable for long enough that other Pis take over its network devices.
+// To "serve" a device is to talk to it and publish its values. A Pi that can't be reached is
+// "offline". It becomes "absent" once that has lasted long enough for other Pis to take over its
+// network devices. Until then, it still counts as "working".
 
 import type { NodeId } from "#base/id";
 import { type Fault, fault } from "#base/problems/fault";
@@ -44,8 +44,14 @@ const TIMER_MARGIN_MS = 2;
 /** A task that visits all devices pauses this long per device, so 15 s for 500 devices. */
 const MS_PER_DEVICE = 30;
 
-/** Returns a new object whenever a row changes that can move a device to another Pi. */
-const assignments = ofTables([heardTable, pushedTable, frequentTable, unreachedTable], () => ({}));
+/**
+ * Returns the same empty object until a row changes that can move a device to another Pi. `poll`
+ * detects such changes by comparing the object's identity.
+ */
+const assignmentMarker = ofTables(
+  [heardTable, pushedTable, frequentTable, unreachedTable],
+  () => ({}),
+);
 
 export class Devices implements Service {
   /** When a device was last edited or the working Pis last changed, on the monotonic clock. */
@@ -88,7 +94,10 @@ export class Devices implements Service {
     });
   }
 
-  /** Returns the devices that this Pi serves now, except those that are blocked by a conflict. */
+  /**
+   * Returns the devices that this Pi serves now. A device is blocked, and left out, if it conflicts
+   * with another device that uses the same hardware.
+   */
   served(): readonly Device[] {
     const blocked = blockedDevices(this.context.replica);
     return this.assigned.filter(({ id }) => !blocked.has(id));
@@ -160,7 +169,7 @@ export class Devices implements Service {
       edits: deviceTable.revisionIn(replica),
       passwords: passwordTable.revisionIn(replica),
       working: [...pis].join(),
-      assignments: assignments(replica),
+      assignments: assignmentMarker(replica),
       offline: offline.join(),
       hasLeft: this.hasLeft,
     };
@@ -176,6 +185,8 @@ export class Devices implements Service {
 
     const before = this.assigned;
     const reachable = [...devices.values()].filter((device) => !basis.hasLeft || !needsLan(device));
+    // Not all of a device's Pis have to listen. For an MQTT sensor that sends often, the others
+    // only step in while the first is offline.
     this.assigned = reachable.filter((device) =>
       listeningPis(device, this.pisOf(device), offline, replica).includes(self),
     );
@@ -236,7 +247,10 @@ export class Devices implements Service {
       this.cancelPoll = timers.set(Math.ceil(leftMs) + TIMER_MARGIN_MS, () => this.poll());
   }
 
-  /** Returns a device's most important fault: a conflict, its driver's fault or a missing room. */
+  /**
+   * Returns a device's most important fault. A conflict always comes first. After that, a sensor's
+   * driver fault outranks a missing room, and for an actuator it is the other way round.
+   */
   private chooseFault(
     { id, role, room, pi }: Device,
     driverFault: Fault | undefined,
@@ -245,6 +259,7 @@ export class Devices implements Service {
     const conflict = blockedDevices(replica).get(id);
     if (conflict !== undefined) return deviceFault(conflict);
 
+    // A device without a room uses that of its Pi, which fails if that Pi is no longer known.
     const hasNoRoom = room === undefined && replica.state(pi) === undefined;
     const roomFault = hasNoRoom ? fault("device-without-room") : undefined;
     return role === "sensor" ? (driverFault ?? roomFault) : (roomFault ?? driverFault);

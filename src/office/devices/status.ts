@@ -1,5 +1,10 @@
 // Computes the state and the problems of each device, from the rows that its serving Pis have
 // written. Any Pi can do this for any device.
+//
+// Each device is assigned to one Pi (`device.pi`), but the Pis that "serve" it, by reading or
+// switching it, can be others: several Pis can hear a wireless sensor, and a network device can
+// fail over. `heardTable` holds the signal and battery level that each Pi receives. A "retired" Pi
+// has been removed from the office.
 
 import type { NodeId } from "#base/id";
 import { textsIn } from "#base/language/translate";
@@ -35,7 +40,10 @@ import { unconfirmedChannels } from "./shared/counting.ts";
 import { isSignal } from "./shared/signal.ts";
 import { deviceProblemTable, heardTable, passwordTable } from "./tables.ts";
 
-/** The ids of the devices for which some Pi reports a fault or a low battery. */
+/**
+ * Returns the IDs of the devices for which some Pi reports a fault or a low battery. The result is
+ * cached until either table changes.
+ */
 const reportedDevices = ofTables([deviceProblemTable, heardTable], (replica) => {
   const lowBatteries = heardTable.rows(replica).filter(({ value }) => batteryFault(value.battery));
   return new Set([...deviceProblemTable.rows(replica), ...lowBatteries].map(({ key }) => key));
@@ -102,7 +110,7 @@ export function deviceProblems(devices: Devices): readonly Problem[] {
   const lacksBroker = troubled.some(
     ({ shownFault }) => shownFault?.type === "device-without-broker",
   );
-  const isBrokerUsed = lacksBroker && brokerUsers(devices).length > 0;
+  const isBrokerReachable = lacksBroker && brokerUsers(devices).length > 0;
 
   return troubled.flatMap(({ device, room, server, failure, shownFault }) => {
     if (shownFault === undefined) return [];
@@ -110,7 +118,7 @@ export function deviceProblems(devices: Devices): readonly Problem[] {
     const subject = deviceSubject(device);
     const reporter = server && pis.get(server);
     if (reporter && isOfType(shownFault, "device-without-broker")) {
-      const type = isBrokerUsed ? "pi-without-broker" : "broker-unreachable";
+      const type = isBrokerReachable ? "pi-without-broker" : "broker-unreachable";
       const cause = problemAt(reporter, fault(type, { reason: diagnosisOfFault(shownFault) }));
       return [cause, problemOf(shownFault, { subject, room, cause: cause.id })];
     }
@@ -145,6 +153,7 @@ export function brokerUsers(devices: Devices): readonly NodeId[] {
   const cutOffPis = new Set(cutOff.map(({ server }) => server));
 
   return states.flatMap(({ device: { config }, server, failure }) => {
+    // Only a device whose state arrives over MQTT counts as evidence.
     const isListening =
       config.platform === "mqtt_sensor" ||
       "discovery_id" in config ||
@@ -171,8 +180,10 @@ function deviceStates(devices: Devices, selected: readonly Device[]) {
   const offline = offlineNodes(replica, self, clock.monotonicMs());
   return selected.map((device) => {
     const { id, pi, room = nodeRoom(replica, pi) } = device;
-    const listed = reportingPis(device, working, replica);
-    const pis = listeningPis(device, listed, offline, replica).filter(
+    // Take the Pis that can serve the device, in order of priority, and keep those that are online
+    // and should be listening now. The first of them counts as the serving Pi.
+    const candidates = reportingPis(device, working, replica);
+    const pis = listeningPis(device, candidates, offline, replica).filter(
       (listener) => !offline.includes(listener),
     );
     const [server] = pis;
@@ -210,6 +221,7 @@ function receptionOf(id: string, pis: readonly NodeId[], replica: Replica) {
   // A Pi that no longer hears the device may still have the level of its old battery.
   const [battery] = (hearing.length > 0 ? hearing : pis).flatMap((pi) => rowOf(pi)?.battery ?? []);
 
+  // A device that reports several values of one kind offers a choice of which one to use.
   const choices = pis.map((pi) => rowOf(pi)?.choices ?? []).find((list) => list.length > 0) ?? [];
   const channels = choices.flatMap(({ kind, names, used = "" }) => {
     if (!isKind(kind)) return [];

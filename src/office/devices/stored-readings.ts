@@ -1,8 +1,14 @@
-// Reads and writes the latest readings of sensors in the replicated tables. A "sample" holds one
-// sensor's latest reading of each kind. Entries can come from any Pi, so invalid readings are
-// dropped during decoding.
+// Reads and writes the latest readings of sensors in the replicated tables. Entries can come from
+// any Pi, so invalid readings are dropped during decoding.
 //
-// `tables.ts` explains the fields of a stored reading.
+// A "sample" holds one sensor's latest reading of each kind. `sampleTable` has one sample per
+// entry, while `sharedSamplesTable` packs several into one. A new temperature therefore also
+// rewrites the last humidity, with a higher age:
+// - `ageMs` is a reading's age when the entry was written.
+// - `lateMs` is the age that it had when it was first written.
+// - `everyMs` is the expected time between readings.
+//
+// `tables.ts` explains the other fields.
 
 import { brieflyPer } from "#base/once-per";
 import { isPlausible, KIND_NAMES, type Kind } from "#base/readings/kind";
@@ -34,8 +40,9 @@ export interface StoredSample {
 const KNOWN_KINDS: ReadonlyMap<string, Kind> = new Map(KIND_NAMES.map((kind) => [kind, kind]));
 const NONE: readonly StoredReading[] = [];
 /**
- * If the replica's clock is further ahead of the wall clock than this, a reading also stores the
- * wall clock time, so that charts can place it correctly.
+ * Entries are stamped by the replica's logical clock, which can run ahead of this Pi's wall clock.
+ * If it is further ahead than this, a reading also stores the wall clock time, so that charts can
+ * place it correctly.
  */
 const CLOCK_GAP_MS_MAX = SECOND_MS;
 /** Durations are capped, so that an absurd value from another Pi can't make our next write fail. */
@@ -60,7 +67,9 @@ const allReadings = brieflyPer((entry: Entry) =>
   samplesIn(entry).flatMap(({ readings }) => readings),
 );
 
-/** Decodes an entry into its samples, one for each sensor. */
+/**
+ * Decodes an entry into its samples, one for each sensor. The result is cached for a short while.
+ */
 export const samplesIn = brieflyPer((entry: Entry): readonly StoredSample[] => {
   const row = sampleTable.read(entry);
   if (row !== undefined) return [validateSample(row.key, row.value)];

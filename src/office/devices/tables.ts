@@ -33,8 +33,11 @@ const NAME_BYTES_MAX = 64;
 const READINGS_PER_SAMPLE_MAX = 32;
 
 /**
- * Statistics on how regularly a script or a board sends a value. `Sending` describes the fields.
- * The limits keep another Pi's entry from making this Pi's next write fail.
+ * Statistics on how regularly a script or a board sends a value. `Rhythm` in
+ * `base/readings/rhythm.ts` describes the fields.
+ *
+ * A Pi continues the statistics that another Pi has written. The limits keep huge numbers in that
+ * Pi's entry from making this Pi's next write fail.
  */
 const sending = record({
   pausesMs: many(uint(1, 2 ** 48), PAUSES_MAX),
@@ -43,6 +46,7 @@ const sending = record({
   repeats: uint(4, 1),
   gapMs: uint(5, 2 ** 32),
   sinceGapMs: uint(6, 2 ** 32),
+  /** How long the sender may be silent before that is a problem. */
   overdueMs: optional(uint(7)),
 });
 
@@ -51,6 +55,7 @@ const reading = record({
   value: real(2),
   /** The value's age when it was written. The default is 0. */
   ageMs: optional(uint(3)),
+  /** The longest expected time until the next value. 0 marks the value as stale. */
   everyMs: optional(uint(4)),
   simulated: optional(uint(5, 1)),
   /** Set if the reading was rewritten after a restart, so that its age is unknown. */
@@ -73,7 +78,10 @@ const reading = record({
   sending: optional(nested(13, sending)),
 });
 
-/** The key of a sensor: the id of its device, or `ID.PART`. */
+/**
+ * The key of a sensor: the id of its device, or `ID.PART` if the device has several sensors of one
+ * kind.
+ */
 export const sensorKey = textKey((sensor) => sensor !== "");
 
 const sampleFields = {
@@ -106,6 +114,7 @@ export const REPEAT_AGE_MS = 2 * SECOND_MS;
  */
 function isLastingState(stored: SampleRecord["readings"][number]): boolean {
   const { kind, value, changedMs, ageMs = 0 } = stored;
+  // A republished value is at least `REPEAT_AGE_MS` old, so a younger one has just been received.
   const isChange = changedMs !== undefined && ageMs < REPEAT_AGE_MS;
   if (kind === "leak") return isChange || value !== 0;
   return kind === "contact" && isChange;
@@ -162,6 +171,7 @@ export const deviceTable = lwwMap({
       }),
     ),
   whyTooLong: codesTooLong,
+  // The audit log records the settings, and simultaneous edits are merged field by field.
   log: "with value",
   hasFields: () => true,
   example: { key: "desk", value: { platform: "push", name: "Desk", pi: EXAMPLE_KEY } },
@@ -265,9 +275,9 @@ export const pushedTable = singleWriterTable({
 });
 
 /**
- * The MQTT sensors that need no listener besides this Pi, because it is their first listener and
- * receives their values frequently. They don't report motion or contacts, so a short gap can't lose
- * an event.
+ * The MQTT sensors that only this Pi needs to listen to. Normally, up to three Pis listen to a
+ * sensor. One is enough if its values arrive frequently and include no motion or contacts, because
+ * a short gap then can't lose an event. The sensor's first listener writes the row.
  */
 export const frequentTable = singleWriterTable({
   name: "frequent",
@@ -278,7 +288,8 @@ export const frequentTable = singleWriterTable({
 });
 
 /**
- * The limits for kinds with several channels, and for channels per kind. Real devices have fewer.
+ * A device can offer several values ("channels") of one kind, such as two temperatures. These are
+ * the limits for such kinds per device, and for channels per kind. Real devices have fewer.
  */
 export const CHOICES_MAX = { kinds: 4, names: 8 };
 const choiceRecord = record({

@@ -26,6 +26,8 @@ export async function allRoomsJson(
   limitsIn: (room: string) => ComfortLimits,
 ): Promise<Encoded> {
   const rooms: string[] = [];
+  // `drawRooms` calls back with the chart points of each room that has any. It returns false if
+  // other Pis haven't sent their readings in time.
   const complete = await history.drawRooms(query, [...names.keys()], (room, points) => {
     const comfort = comfortRange(limitsIn(room), query.kind);
     const name = names.get(room);

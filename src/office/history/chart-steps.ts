@@ -49,7 +49,7 @@ interface Axis {
 
 export type StepFigure = "mean" | "min" | "max";
 
-/** A sensor's values for each step, in the stored unit (see `toSteps`). NaN means no value. */
+/** A sensor's values for each step, in the stored unit, such as hundredths. NaN means no value. */
 interface Figures extends Readonly<Record<StepFigure, Float64Array>> {
   /** The number of readings, which is 0 in a step that only repeats an earlier value. */
   readonly counts: Float64Array;
@@ -99,6 +99,7 @@ export class ChartSteps {
   private combineLines(figure: StepFigure): Float64Array {
     const { kind } = this.axis;
     // Values are stored as whole numbers, such as hundredths. Dividing by this restores the unit.
+    // The "steps" in `toSteps` are those stored units, and not the chart's steps.
     const storageScale = toSteps(kind, 1);
     // Most rooms have only one sensor, so there is nothing to combine.
     const [only, second] = this.lines;
@@ -119,7 +120,8 @@ export class ChartSteps {
     for (; step < values.length; step++) {
       const current = this.countingAt(step);
       if (current.length === 0) continue;
-      // The groups depend only on which sensors count, and that seldom changes.
+      // The sensors in a group, such as those of one device, count as one value. Grouping ignores
+      // `value`, so we only repeat it when the set of sensors changes.
       if (current !== counting && !areSame(current, counting)) {
         counting = current;
         const sensors = current.map((line) => ({
@@ -152,7 +154,8 @@ export class ChartSteps {
     const notRemoved = measured.filter(({ isRemoved }) => !isRemoved);
     if (notRemoved.length > 0 || measured.length === 0) return notRemoved;
 
-    // If the replacement was removed too, ignore the sensors that had already stopped reporting.
+    // Only removed sensors have a value, as when a replacement was later removed too. Use those
+    // that were still reporting at this step, or else the one that stopped last.
     const atMs = this.axis.fromMs + step * this.axis.stepMs;
     const sinceMs = Math.min(atMs, Math.max(...measured.map(({ lastMs }) => lastMs)));
     return measured.filter(({ lastMs }) => lastMs >= sinceMs);
@@ -172,7 +175,7 @@ function stepCount({ fromMs, toMs, stepMs }: Axis): number {
  */
 function computeFigures(axis: Axis, runs: readonly SensorRun[]): Figures {
   const { kind, fromMs, stepMs } = axis;
-  const isEquipment = kind === "heating" || kind === "cooling";
+  const isOnOffState = kind === "heating" || kind === "cooling";
 
   // Slot 0 collects all readings from before the chart, and the steps start at slot 1.
   const slotCount = stepCount(axis) + 1;
@@ -205,8 +208,9 @@ function computeFigures(axis: Axis, runs: readonly SensorRun[]): Figures {
       const failureMs = failures.length > 0 ? nextFailureMs(run, bucket.atMs) + shiftMs : Infinity;
       const excludedMs = excluded.length > 0 ? nextExclusionMs(run, bucket.atMs) : Infinity;
       lastMs[slot] = atMs;
-      // The order within a bucket is lost, so the state after both "on" and "off" is unknown.
-      const isUnknown = isEquipment && bucket.min !== bucket.max && run.lengthMs <= stepMs;
+      // The order within a bucket is lost. If a heater was both on and off in it, we don't know its
+      // final state, and can't repeat that in the following steps.
+      const isUnknown = isOnOffState && bucket.min !== bucket.max && run.lengthMs <= stepMs;
       lastValues[slot] = isUnknown ? Number.NaN : bucket.sum / bucket.count;
       untilMs[slot] = Math.min(failureMs, excludedMs + shiftMs, atMs + validMs);
     }
@@ -240,8 +244,9 @@ function computeFigures(axis: Axis, runs: readonly SensorRun[]): Figures {
  * Returns the time of the first failure after a bucket's readings, or Infinity if there is none.
  */
 function nextFailureMs({ failures, lengthMs }: SensorRun, startMs: Millis): Millis {
-  // The order of events within a bucket is lost. So a failure in the same bucket counts, unless the
-  // device also recovered in that bucket.
+  // `max > 0` means that the device failed at some point in a bucket, and `min > 0` that it didn't
+  // also recover there. In a later bucket, any failure counts. In the readings' own bucket, the
+  // order of events is lost, so a failure only counts without a recovery.
   const isAfter = ({ atMs, min, max }: Bucket) =>
     atMs >= startMs + lengthMs ? max > 0 : atMs >= startMs && min > 0;
   return failures.find(isAfter)?.atMs ?? Infinity;

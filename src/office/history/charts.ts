@@ -1,9 +1,15 @@
-// Computes the points of charts from the history that is stored on this node, leaving out excluded
-// readings. Reports and previews of rules also read the past through this file.
+// Computes the points of charts from the history that is stored on this node, leaving out the
+// readings that an administrator has excluded as wrong. Reports and previews of rules also read the
+// past through this file.
+// - A "series" holds one kind of reading from one sensor, as reported by one Pi (its `origin`).
+// - It is stored in up to three "tiers": raw readings, minutes and hours.
+// - A "bucket" is one raw reading, or the summary of a minute or an hour.
+// - A "segment" stores a tier's buckets for a fixed period, and a "run" is any list of consecutive
+//   buckets.
+// - A "step" is the period that one point of the chart covers.
 //
-// A series holds one kind of reading from one sensor. It is stored in up to three tiers: raw
-// readings, minutes and hours. Each part of a chart is read from the most suitable tier that is
-// available, and `chart-steps.ts` then combines the series.
+// Each part of a chart is read from the most suitable tier that is available, and `chart-steps.ts`
+// then combines the series.
 
 import type { NodeId } from "#base/id";
 import type { Kind } from "#base/readings/kind";
@@ -127,8 +133,9 @@ export class Charts {
       if (device === undefined && rule.counts?.(sensor) === false) continue;
 
       const isRemoved = this.isRemoved(origin, sensor);
-      // The readings of a requested device, or of a wireless or push sensor, form one line
-      // whichever Pi has reported them. Other sensors get a line for each Pi.
+      // The readings of a requested device, or of a wireless or push sensor (only those have a
+      // `homeOf`), form one line whichever Pi has reported them, although removed sources stay
+      // separate. Other sensors get a line for each Pi.
       const mergesPis = device !== undefined || Boolean(rule.homeOf?.(sensor));
       const key = `${mergesPis ? isRemoved : origin} ${sensor}`;
       const line = lines.get(key) ?? { node: origin, sensor, isRemoved, runs: [] };
@@ -159,6 +166,7 @@ export class Charts {
    */
   async *finest(subjects: readonly Subject[], [startMs, endMs]: Span): AsyncGenerator<PastStep[]> {
     const series = subjects.flatMap((subject) => this.seriesOf(subject));
+    // `fineMs` is the start of a series' oldest data in the raw or minute tier.
     const oldestMs = Math.min(
       endMs - MINUTE_RETENTION_MS,
       ...series.map((state) => this.segments.fineMs(state)),
@@ -297,7 +305,8 @@ export class Charts {
 
 /**
  * Returns, for each of these sorted spans, the exclusive range in which a bucket must start in
- * order to overlap it. No bucket falls into two ranges.
+ * order to overlap it. For example, an hourly bucket overlaps 10:30–12:00 if it starts after 9:30
+ * and before 12:00. A bucket that overlaps two spans only falls into the range of the first.
  */
 function findBucketStartRanges(spans: readonly Span[], bucketMs: Millis): readonly Span[] {
   return spans.map(([fromMs, toMs], index) => {

@@ -2,7 +2,9 @@
 // Pis, and stores the summary that a report computes for the day. A day is identified by its start
 // time.
 //
-// A "tier" is a resolution in which readings are stored: raw, by the minute, or by the hour.
+// A "tier" is a resolution in which readings are stored: raw, by the minute, or by the hour. A Pi
+// "publishes" a finished period of its readings by announcing its hash, so that other Pis can fetch
+// it. An "open" hour isn't finished yet.
 
 import { equalBytes, fromUtf8, utf8 } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
@@ -70,11 +72,13 @@ export class HistoryDays {
   }
 
   /**
-   * Fetches a Pi's readings for a day and for the day before it, and returns the quality that this
-   * node now has. The readings are kept at least until another day is fetched.
+   * Fetches a Pi's readings for a day, and returns the quality that this node now has. The day
+   * before is fetched too, because people who came then may still be in a room.
    */
   async fetchDay(pi: NodeId, dayMs: Millis): Promise<number> {
     this.recorder.load();
+    // Protect both days from the retention limits until another day is fetched, and postpone
+    // deletions for lack of space.
     this.recorder.inUse = { fromMs: dayMs - DAY_MS, toMs: dayMs + DAY_MS };
     this.recorder.space.spareFor(READ_MS);
 

@@ -4,6 +4,10 @@
 // - `CatchUp` fetches missed readings from peers.
 // - `Charts` turns stored readings into points, and `HistoryDays` provides them to reports.
 // - `Imports` manages imported readings.
+//
+// A series is one kind of reading from one sensor in one room, and its origin is the node that
+// reports it. A tier is a resolution: raw readings, minutes or hours. An hour is open while it
+// still collects readings, and is then closed and stored as a segment.
 
 import { toHex } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
@@ -109,10 +113,11 @@ export class History implements Service {
       isAwaited: (span) => this.catchUp.isAwaited(span),
       onSealed: (tier, startMs) => this.publisher.add(tier, startMs),
       onReopened: (tier, startMs) => this.catchUp.noteReopened(tier, startMs),
-      // A series has ended if its Pi may no longer report the sensor, or has no current reading in
-      // it.
+      // A series has ended if its sensor was deleted or wired to another Pi, or if none of its Pi's
+      // latest readings belongs to it.
       hasEnded: ({ origin, sensor, kind, room }) => {
         if (!mayReport(replica, origin, sensor)) return true;
+        // A "failure" series records when a device was failing, so it has no latest reading.
         if (kind === "failure") return false;
 
         const sensorRow = sampleTable.row(replica, origin, sensor);
@@ -249,7 +254,8 @@ export class History implements Service {
 
   /**
    * Fetches missing readings, then yields the period by the minute where minutes are stored, and by
-   * the hour before that. See `Charts.finest` for the restrictions on the period.
+   * the hour before that. The period must end on a full minute. If it is longer than 30 days, it
+   * must also start on a full hour.
    */
   async *finest(subjects: readonly Subject[], [fromMs, toMs]: Span): AsyncGenerator<PastStep[]> {
     this.recorder.load();
@@ -322,6 +328,7 @@ export class History implements Service {
 
     for (const origin of removed) {
       this.closed.add(origin);
+      // No more readings will come, so all hours are over. Peers may have some that we missed.
       this.recorder.noteClosed(origin, Number.MAX_SAFE_INTEGER);
       this.catchUp.openHours.suspect(origin);
     }
@@ -341,6 +348,7 @@ export class History implements Service {
       // whose readings have gaps.
       for (const origin of origins.size > 0 ? origins : [...this.catchUp.openHours.origins()]) {
         if (hasStoppedWaiting) return;
+        // The origin's clock may be wrong, so convert the period to its time.
         for (const window of this.recorder.clocks.windows(origin, fromMs, toMs)) {
           await this.catchUp.fetchOpen(origin, window.toMs);
           await this.fetchBestTiers(origin, [window.fromMs, window.toMs], stepMs);
@@ -372,7 +380,11 @@ export class History implements Service {
     }
   }
 
-  /** Fetches the finer tiers of the hours and minutes in which an exclusion begins or ends. */
+  /**
+   * Fetches the finer tiers of the hours and minutes in which an exclusion begins or ends. If
+   * readings are marked as wrong from 10:20, for example, the chart needs that hour's minutes in
+   * order to keep the first 20.
+   */
   private async fetchEdges(origin: NodeId, query: HistoryQuery, shiftMs: Millis): Promise<void> {
     const { charts, context } = this;
     if (exclusionTable.rows(context.replica).length === 0) return;

@@ -15,7 +15,7 @@ const CLOSE_MS_MAX = 2 * MINUTE_MS;
 const INTERVAL_MS_MIN = 5 * SECOND_MS;
 /** An offset is only accepted if two consecutive observations agree to within this time. */
 const JITTER_MS_MAX = 20 * SECOND_MS;
-/** If a clock is wrong by more than this, it may have been right earlier in the chart. */
+/** A clock that is off by more than this has the wrong date. See `windows`. */
 const WRONG_DATE_MS_MIN = 30 * 24 * HOUR_MS;
 
 interface Observation {
@@ -53,14 +53,18 @@ export class OriginClocks {
     }
   }
 
-  /** Converts a time range of this node to the origin's clock. */
+  /**
+   * Returns the ranges on the origin's clock in which to look for the readings of a chart's range.
+   */
   windows(origin: NodeId, fromMs: Millis, toMs: Millis): readonly ClockWindow[] {
     const unshifted = { fromMs, toMs, shiftMs: 0 };
     const shiftMs = this.shifts.get(origin);
     if (shiftMs === undefined) return [unshifted];
 
     const shifted = { fromMs: fromMs - shiftMs, toMs: toMs - shiftMs, shiftMs };
-    // The clock may have been right for a part of the range.
+    // A Pi that fell back to 1970 at noon has the morning's readings under today's date, and the
+    // later ones under 1970. So with a wrong date, we search both ranges, provided that they don't
+    // overlap.
     return Math.abs(shiftMs) > Math.max(WRONG_DATE_MS_MIN, toMs - fromMs)
       ? [unshifted, shifted]
       : [shifted];

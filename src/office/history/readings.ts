@@ -17,7 +17,7 @@ export interface NewReading {
   readonly name: SeriesName;
   /** The time on the origin's clock, which makes it the same on all peers. */
   readonly atMs: Millis;
-  /** The value as a whole number. See `toSteps`. */
+  /** The value as a whole multiple of its kind's resolution. */
   readonly steps: number;
   /** The next reading should arrive within this time. */
   readonly holdMs: Millis;
@@ -50,7 +50,10 @@ export function newReadings(entry: Entry): readonly NewReading[] {
   for (const reading of readingsIn(entry)) {
     const { sensor, kind, room, value, ageMs, restored, lateMs = 0 } = reading;
     const atMs = reading.wallMs ?? Math.max(0, stamp.wallMs - ageMs);
+    // An entry also repeats a sensor's older readings. `lateMs` is the age that a reading had when
+    // it was first written, so a higher age reveals a repeat.
     const repeatsEarlierEntry = ageMs > lateMs;
+    // An `everyMs` of 0 doesn't report a measurement, but marks the last value as stale.
     if (restored === 1 || repeatsEarlierEntry || reading.everyMs === 0 || atMs >= AT_MS_MAX)
       continue;
 
@@ -70,7 +73,7 @@ export class OpenHour {
   private firstMs: Millis = 0;
   private lastMs: Millis = 0;
   size = 0;
-  /** The longest time between two readings. */
+  /** The largest `holdMs` of these readings. */
   holdMs: Millis = 0;
   /** How many of the readings came from peers, without a signature. */
   unsigned = 0;

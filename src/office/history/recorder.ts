@@ -1,14 +1,22 @@
-// Records the readings of all nodes in the history file. See `storage/tiers.ts` for the terms.
-// 1. A new reading joins its series' open hour in memory, and is soon appended to the journal.
-// 2. When the hour is over, it is closed: its readings are stored as a raw segment.
-// 3. When a longer span is over, its segments are rolled up to minutes, and later to hours.
-// 4. Segments beyond the retention limits are deleted.
+// Records the readings of all nodes in the history file.
+//
+// A series is one kind of reading from one sensor, and its origin is the node that reports it. It
+// is stored in three resolutions, or tiers: raw, by the minute and by the hour. A segment holds one
+// span of a series, which lasts an hour, a day or ten days in these tiers. A reading takes these
+// steps:
+// - It joins its series' open hour in memory. Each flush appends the new readings as one block to
+//   the journal, from which the open hours are restored after a restart.
+// - When the hour is over, it is closed: its readings are stored as a raw segment.
+// - When a longer span is over, its segments are summarised ("rolled up") to minutes, and later to
+//   hours.
+// - Segments beyond the retention limits are deleted ("trimmed").
 //
 // Clocks can differ, so the times in another node's readings decide when its hour is over. Long
 // jobs are generators, which `Slices` can pause at each `yield`.
 //
-// A segment is "sealed" once it is known to be complete. A "holder" is a node that keeps a series'
-// roll-ups for a long time.
+// A stored segment's `seal` is "sealed" once it is known to be complete, and "open" until then. It
+// is "early" for a roll-up that was made ahead of time to free space. A "holder" is a node that
+// keeps a series' roll-ups for a long time.
 
 import type { NodeId } from "#base/id";
 import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
@@ -81,6 +89,7 @@ interface ClosedHour {
 export class Recorder {
   readonly index = new SeriesIndex((limit, name) => this.parts.onLimit(limit, name));
   readonly clocks = new OriginClocks();
+  /** Deletes old spans early when disk space runs short, and remembers which ones. */
   readonly space: Space;
   /** Until this monotonic time, segments that were fetched for a chart aren't trimmed. */
   keepUntilMs: Millis = 0;
@@ -170,7 +179,10 @@ export class Recorder {
     }
   }
 
-  /** Adds the readings that a peer has and this node missed. */
+  /**
+   * Adds the readings that a peer has and this node missed. They are "unsigned", because they come
+   * without their origin's signature.
+   */
   addFromPeer({ series, startMs, holdMs, buckets }: Segment): void {
     this.load();
     const state = this.isLoaded ? this.index.findForUnsigned(series, startMs) : undefined;
@@ -224,7 +236,8 @@ export class Recorder {
     if (file.state().failure !== undefined) this.rewriteJournal();
 
     // Closing an hour normally triggers the roll-up. A series that has ended, for example because
-    // another Pi now reports its sensor, closes no more hours, so also check once a day.
+    // another Pi now reports its sensor, closes no more hours, so also check once a day. A span of
+    // the "minute" tier is one day.
     const dayMs = spanStart("minute", this.parts.clock.wallMs());
     if (dayMs !== this.dayMs) this.checkRollUps(this.parts.self);
     this.dayMs = dayMs;
@@ -248,6 +261,8 @@ export class Recorder {
     const isOwn = this.index.get(series)?.name.origin === this.parts.self;
     const range = { series, tier: coarser, fromMs: spanStart(coarser, startMs) };
     const heads = this.parts.file.heads({ ...range, toMs: range.fromMs + 1 });
+    // Another node's sealed roll-up matches the hash that it published, so only our own can be
+    // outdated despite its seal.
     const stale = heads.filter(({ seal }) => seal === "open" || (isOwn && seal === "sealed"));
     if (stale.length === 0 || !this.hasAllSince(series, tier, range.fromMs)) return;
     if (this.space.isDeleted({ tier, startMs: range.fromMs }, PLANS[coarser].spanMs)) return;
@@ -421,7 +436,8 @@ export class Recorder {
     }
 
     return TIERS.flatMap((tier) => {
-      // A segment is kept until it is rolled up, unless this node doesn't keep the coarser tier.
+      // Segments that haven't been rolled up yet are exempt from deletion, unless this node doesn't
+      // keep the coarser tier.
       const exempt = tier === "raw" || role === "holder" ? "unrolled" : "none";
       const starts = this.parts.file.surplus(series, tier, keepMax[tier], exempt);
       const { fromMs, toMs } = this.inUse;

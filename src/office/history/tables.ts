@@ -1,5 +1,12 @@
 // The replicated tables of the history: the hashes that Pis verify fetched readings against, the
 // exclusions and the imports. The readings themselves are in each Pi's history file.
+//
+// A "tier" is a resolution (raw readings, minutes or hours). Each tier divides time into "spans" of
+// a fixed length, and a span is "closed" once its Pi has completed it.
+//
+// The history of a removed Pi must remain verifiable. The `kept` hook therefore copies its hashes
+// from `historyTable` to `removedHistoryTable`, and `lastHistoryTable` says which copies are
+// genuine.
 
 import * as v from "valibot";
 import { equalBytes } from "#base/bytes/bytes";
@@ -41,8 +48,8 @@ export const removedHistoryTable = singleWriterTable({
 });
 
 /**
- * Identifies the lists of hashes that a Pi had published when it was removed. Only matching copies
- * in `removedHistoryTable` are trusted.
+ * For each tier, a hash of the whole list that a Pi had published when it was removed. Only
+ * matching copies in `removedHistoryTable` are trusted.
  */
 export const lastHistoryTable = lwwMap({
   name: "last-history",
@@ -50,6 +57,7 @@ export const lastHistoryTable = lwwMap({
   schema: v.pipe(v.array(v.string()), v.maxLength(TIERS.length)),
   logCategory: "routine",
   example: { key: EXAMPLE_KEY, value: [] },
+  // Removing a Pi writes this table, and must also work on a Pi whose storage is full.
   usesReserve: true,
 });
 
@@ -91,11 +99,17 @@ export const exclusionTable = lwwMap({
 
 const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
 const storedImport = v.object({
-  /** The name of the file, or of the Pi that received the late readings. */
+  /**
+   * The name of the file. Late readings, which a logger sends after an outage, are also stored as
+   * an import, under the name of the Pi that received them.
+   */
   name: v.pipe(v.string(), v.maxLength(IMPORT_NAME_LENGTH_MAX)),
   /** A hash of the uploaded readings, which recognises a repeated file. Late readings have none. */
   digest: v.exactOptional(shortText),
-  /** The number of blocks that make up the import. */
+  /**
+   * The number of blocks in the history file. Each holds one day of one kind of reading from one
+   * sensor.
+   */
   blocks: count,
   readings: count,
   /** The times of the first and the last reading. */

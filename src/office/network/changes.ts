@@ -1,4 +1,5 @@
-// Builds the change that stores a host's label, which is its name and whether it is watched.
+// Builds the change that stores a host's label. A label holds the host's name, and whether it is
+// "watched", which means that it raises an alert when it leaves the network.
 
 import type { Change } from "#base/change";
 import type { HostLabel } from "./schemas.ts";

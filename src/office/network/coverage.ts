@@ -1,8 +1,15 @@
-// Works out which subnets are being scanned, from the role that each Pi publishes for its subnets.
-// The MAC-to-IP map uses this to tell a host that has left from a host that no Pi is looking for.
+// Works out which subnets are being scanned. The MAC-to-IP map uses this to tell a host that has
+// left from a host that no Pi is looking for.
 //
-// A Pi is "working" in a subnet if it is online, still has an address there, and isn't "deaf",
-// which means that nothing replies to its probes.
+// Each Pi publishes one of these roles for each of its subnets:
+// - "scanning": it is the subnet's scanner.
+// - "ready": it could scan, but isn't the scanner.
+// - "off", "public" or "unreadable": it doesn't scan, because scanning is turned off, the addresses
+//   are public, or it can't read the kernel's neighbour table.
+// - "deaf": it has scanned, but nothing replied.
+// - "left": it no longer has an address in the subnet.
+//
+// A Pi is "working" in a subnet if it is online, and its role is neither "deaf" nor "left".
 
 import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
@@ -36,7 +43,7 @@ export const membersBySubnet = ofTables(
 
 /**
  * The state to show for a subnet without a scanner, as pairs of a Pi's role and the resulting
- * state. The first pair whose role a working Pi has applies. `tables.ts` explains the roles.
+ * state. The first pair whose role a working Pi has applies.
  */
 const UNSCANNED_STATES = [
   ["ready", "starting"],
@@ -90,6 +97,7 @@ export class Coverage {
 
     const online = (this.members.get(subnet) ?? []).filter(({ pi }) => this.isInContact(pi));
     if (online.some(({ role }) => role === "deaf")) return "no-replies";
+    // Any Pi that is still online at this point has left the subnet.
     return online.length > 0 ? "subnet-changed" : "no-pi";
   }
 
@@ -105,6 +113,7 @@ export class Coverage {
 
   /** Whether a Pi scans an IPv4 subnet that is too large to scan completely. */
   private skipsAddresses(): boolean {
+    // `addressCount` is 0 for an IPv6 subnet.
     return [...this.members.keys()].some(
       (subnet) => addressCount(subnet) > 0 && !isSweptWhole(subnet) && this.hasScanner(subnet),
     );

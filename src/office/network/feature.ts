@@ -65,6 +65,7 @@ export const networkFeature: Feature<Network> = {
     const listedSubnets = () => use(settingsFeature).now.access.networks;
     const networks = run(new OfficeNetworks(context, machineNetworks, listedSubnets));
     const settings = () => scanSettings(context);
+    // A node that isn't installed may be on a laptop, which can be taken out of the office.
     if (!config.isInstalled) keepDevicesInformed(context, networks);
 
     const scan = run(new HostScan(context, networks.local, settings));
@@ -75,6 +76,8 @@ export const networkFeature: Feature<Network> = {
     use(settingsFeature).subscribe(() => sightings.cleanUp());
 
     const network: Network = new Network(context, networks, scan, settings, sightings);
+    // `HostMemory` records when hosts were first seen. It must delete those that the setting
+    // `neighbours.record` no longer allows.
     const memory = run(new HostMemory(context, network));
     use(settingsFeature).subscribe(() => memory.wipeForbidden());
 
@@ -84,8 +87,9 @@ export const networkFeature: Feature<Network> = {
 };
 
 /**
- * Keeps telling the `devices` feature whether this node has left the office. The first call is
- * immediate, so that it comes before any driver is opened.
+ * Keeps telling the `devices` feature whether this node has left the office. On another network,
+ * the devices' addresses may belong to strangers. The first call is immediate, so that it comes
+ * before any driver is opened.
  */
 function keepDevicesInformed({ mesh, run, use }: FeatureContext, networks: OfficeNetworks): void {
   const inform = () => use(devicesFeature).setLeftOffice({ hasLeft: networks.hasLeft() });

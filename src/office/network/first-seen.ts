@@ -17,7 +17,11 @@ const NEW_MS = 7 * DAY_MS;
 /** These days as `Date.getUTCDay` numbers them. */
 const FRIDAY_TO_SUNDAY = [5, 6, 0];
 
-/** Merges all Pis' records by MAC address or subnet, keeping the earliest time and latest day. */
+/**
+ * Merges the records of all Pis, keeping the earliest first sighting and the latest day seen. An ID
+ * is either a host's MAC address, or a subnet, whose record says when scanning began there. The
+ * result is cached until the table changes.
+ */
 export const firstSeenById = ofTables(
   [firstSeenTable],
   (replica): ReadonlyMap<string, FirstSeenRecord> => {
@@ -34,13 +38,17 @@ export const firstSeenById = ofTables(
   },
 );
 
-/** Returns a host's `first_seen` and `new` fields. `wallMs` is the office's current time. */
+/**
+ * Returns a host's `first_seen` and `new` fields. `new` is left out until its subnet's learning
+ * period has ended. `wallMs` is the office's current time.
+ */
 export function firstSeenOf(
   replica: Replica,
   { mac, subnet = "", stay }: HostView,
   wallMs: Millis,
 ): Pick<HostDocument, "first_seen" | "new"> {
   const records = firstSeenById(replica);
+  // Without a record, fall back to the time at which the host last arrived.
   const firstWallMs = records.get(mac)?.firstWallMs ?? stay?.sinceWallMs;
   if (firstWallMs === undefined) return { first_seen: null };
 

@@ -5,8 +5,9 @@
 // They read the shared map, so it doesn't matter which Pi scans. When a keeper goes offline,
 // another Pi takes its place.
 //
-// A record holds the times of one host or subnet. The records are divided into groups, and each
-// group is stored as one row.
+// A record holds the time when a host or subnet was first seen, and the last day on which it was in
+// the map (`lastDay`). The records are divided into groups, and each group is stored as the
+// `sightings` of one row.
 
 import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
@@ -38,7 +39,7 @@ const VISIT_DAYS = 2;
 
 /** Writes this Pi's rows of `firstSeenTable`, while it is a keeper. */
 export class HostMemory implements Service {
-  private rounds = 0;
+  private updateCount = 0;
 
   constructor(
     private readonly context: FeatureContext,
@@ -49,7 +50,10 @@ export class HostMemory implements Service {
     this.context.mesh.every(MINUTE_MS, () => this.update());
   }
 
-  /** Deletes the hosts that `neighbours.record` does not allow, also from the files. */
+  /**
+   * Deletes the hosts that the privacy setting `neighbours.record` doesn't allow, and wipes them
+   * from the database files.
+   */
   wipeForbidden(): void {
     const { replica, self, mesh } = this.context;
     const rows = firstSeenTable
@@ -64,6 +68,7 @@ export class HostMemory implements Service {
     const { replica, self } = this.context;
     this.wipeForbidden();
 
+    // Every reachable Pi that has rows is a keeper. This Pi only joins them if there are too few.
     const coverage = new Coverage(this.context);
     const writers = new Set(firstSeenTable.rows(replica).map(({ origin }) => origin));
     const keepers = [...writers].filter((pi) => pi === self || coverage.isInContact(pi)).sort();
@@ -71,13 +76,13 @@ export class HostMemory implements Service {
 
     // If there are too many keepers, those with the lowest IDs stay. The others delete each of
     // their rows once a remaining keeper has the same records.
-    const successors = keepers.indexOf(self) >= KEEPERS ? keepers.slice(0, KEEPERS) : [];
+    const keepersReplacingSelf = keepers.indexOf(self) >= KEEPERS ? keepers.slice(0, KEEPERS) : [];
     const groups = groupBy(this.collectRecords(), groupOf);
 
     // At midnight, `lastDay` changes in every group. To avoid a burst of writes, only one group per
-    // round is rewritten for that reason.
-    this.rounds += 1;
-    const groupToRefresh = FIRST_SEEN_GROUPS[this.rounds % FIRST_SEEN_GROUPS.length];
+    // update is rewritten for that reason.
+    this.updateCount += 1;
+    const groupToRefresh = FIRST_SEEN_GROUPS[this.updateCount % FIRST_SEEN_GROUPS.length];
 
     for (const group of FIRST_SEEN_GROUPS) {
       const wanted = limitGroup(groups.get(group) ?? []);
@@ -86,7 +91,7 @@ export class HostMemory implements Service {
         comparedText(firstSeenTable.get(replica, pi, group)?.sightings ?? []) ===
         comparedText(wanted);
 
-      if (successors.some(isStoredBy)) this.write(group, []);
+      if (keepersReplacingSelf.some(isStoredBy)) this.write(group, []);
       else if (!isStoredBy(self)) this.write(group, wanted);
     }
   }

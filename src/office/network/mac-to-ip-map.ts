@@ -3,6 +3,9 @@
 // Each Pi only writes its own reports about hosts, so they replicate without conflicts. This file
 // combines them into one view for each MAC address. Pis that have the same entries, and are in
 // contact with the same Pis, compute the same map.
+//
+// A report's `by` is the Pi that wrote it, and its `version` increases when the host arrives or
+// gets a new address. `Coverage` knows which Pis are online, and which is each subnet's scanner.
 
 import type { NodeId } from "#base/id";
 import { isIpv4, isLinkLocal } from "#base/ip";
@@ -94,8 +97,8 @@ function decideHostState(
   );
   if (gone !== undefined) return { state: "gone", reports: [gone] };
 
-  // During a scanner failover, keep using the offline Pi's last report, so that its hosts don't
-  // briefly become unknown.
+  // If a scanner has recently gone offline and another Pi has taken over its subnet, keep using its
+  // last report, so that its hosts don't briefly become unknown.
   const inherited = latestReports.find(
     ({ state, by, subnet }) =>
       state === "here" && coverage.unreachedMs(by) <= awayAfterMs && coverage.hasScanner(subnet),

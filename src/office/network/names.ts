@@ -6,6 +6,7 @@ import { compareTexts } from "#mesh/protocol/crdt/lattice";
 import { ofTables } from "#mesh/tables/cached";
 import { DEVICE_SOURCES, officeDevices } from "../devices/devices.ts";
 
+/** The metric that counts the host names that `isPlainLabel` has rejected. */
 export const REJECTED_NAMES = "watercooler_host_names_rejected_total";
 
 /** Whether an untrusted name is a single plain DNS label. Other names aren't stored or shown. */
@@ -15,7 +16,8 @@ export function isPlainLabel(text: string): boolean {
 
 /**
  * Returns the names of the office's devices by MAC address, or by IP address if no MAC address is
- * configured. If a host provides several devices, the device with the lowest ID names it.
+ * configured. If a host provides several devices, the device with the lowest ID names it. The
+ * result is cached until the devices change.
  */
 export const deviceNames = ofTables(DEVICE_SOURCES, (replica): ReadonlyMap<string, string> => {
   const devices = [...officeDevices(replica).values()];

@@ -24,11 +24,16 @@ export class Network {
     private readonly context: NodeContext,
     readonly office: OfficeNetworks,
     readonly scan: HostScan,
+    /** Returns the timeouts after which a silent host counts as gone, and is forgotten. */
     readonly spans: () => PresenceSpans,
+    /** The hosts that routers and access points ("reporters") have reported. */
     readonly sightings: Sightings,
   ) {}
 
-  /** Returns all hosts with their owners and names. Apply `hostFor` before showing them. */
+  /**
+   * Returns all hosts with their owners and names. Before showing them, pass each through
+   * `hostFor`, which removes the fields that the reader may not see.
+   */
   list(): readonly HostDocument[] {
     const { replica } = this.context;
     const owners = ownersByMac(replica);
@@ -44,9 +49,14 @@ export class Network {
       const person = owners.get(mac);
       const label = labelTable.get(replica, mac);
       const pi = pis.get(mac);
+      // A device's name is listed under its MAC address, or under its IP address if none is
+      // configured.
       const device = devices.get(mac) ?? (host.isShared ? undefined : devices.get(ips[0] ?? ""));
+      // The name that the host gives itself (`foundName`) is only shown if the office has none for
+      // it.
       const hasGivenName = (label ?? pi ?? device) !== undefined;
       const found = hasGivenName ? undefined : host.foundName;
+      // This is the person's name under which the host's user has asked to be registered.
       const requestedFor = requested.get(mac);
 
       return {
@@ -61,8 +71,8 @@ export class Network {
         ...(maker && { maker }),
         private_address: isPrivateMac(mac),
         ...(label && { name: label.name }),
-        // A personal device is never watched. It can still have both settings, if they were made on
-        // different sides of a network partition.
+        // A personal device is never watched. It can still have both an owner and the `watched`
+        // flag, if they were set on different sides of a network partition.
         ...(label?.watched && person === undefined && { watched: true }),
         ...(person && { person }),
         ...(pi && { node: pi, node_name: nodeName(replica, pi) }),

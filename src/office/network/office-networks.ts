@@ -27,7 +27,7 @@ const CHECK_MS = 5 * SECOND_MS;
 /** The scan requests a check before each step. A result up to this old is reused. */
 const FRESH_MS = SECOND_MS;
 
-/** A network that this machine is connected to now. */
+/** A network that this machine is connected to now. `main` is its preferred address there. */
 interface Attachment extends OwnSubnet {
   /** Undefined if the network has no IPv4 router, or if the router does not answer. */
   readonly routerMac: string | undefined;
@@ -37,9 +37,14 @@ interface Attachment extends OwnSubnet {
 export class OfficeNetworks implements Service {
   /** This machine's networks without those that are outside the office. */
   readonly local: LocalNetworks;
+  /** The home networks, or undefined until they are chosen. Until then, every network counts. */
   private homes: readonly HomeNetwork[] | undefined;
   private areHomesSaved = false;
-  /** This machine's addresses when it chose its home networks. Cleared once they change. */
+  /**
+   * This machine's addresses when it chose its home networks. While they stay the same, we assume
+   * that it hasn't moved, so a router that appears late belongs to its home. Cleared once they
+   * change.
+   */
   private addressesWhenChosen: string | undefined;
   /** The keys of the addresses that the last check found to be in the office. */
   private officeAddressKeys: ReadonlySet<string> = new Set();
@@ -57,6 +62,7 @@ export class OfficeNetworks implements Service {
     readonly listedSubnets: () => readonly string[],
   ) {
     const { replica, self, config } = context;
+    // With `up --trust-network`, the saved homes are ignored, so the current networks replace them.
     if (!config.trustsNetwork) this.homes = homeNetworksTable.get(replica, self, ONLY)?.networks;
     this.areHomesSaved = this.homes !== undefined;
     this.local = config.isInstalled ? machine : this.restrictToOffice();
@@ -267,7 +273,8 @@ export class OfficeNetworks implements Service {
     if (this.homes === undefined) return true;
     if (this.homes.some((home) => isSameNetwork(home, attachment))) return true;
 
-    // Routers with failover share a virtual MAC address, which other networks use too.
+    // Otherwise, another node must have reported the same subnet and router. A virtual MAC address,
+    // which routers with failover use, proves nothing, because other networks have the same one.
     const { subnet, routerMac } = attachment;
     if (routerMac === undefined || VIRTUAL_ROUTER.test(routerMac)) return false;
 

@@ -1,4 +1,5 @@
-// The API operations that list hosts and subnets, and that name and watch a host.
+// The API operations that list hosts and subnets, and that name and watch a host. A watched host
+// raises an alert when it goes offline. A host's name and its `watched` flag form its "label".
 
 import * as v from "valibot";
 import { itemGone, refusal } from "#base/problems/refusals";
@@ -42,8 +43,10 @@ export const networkOperations: readonly Operation<Network>[] = [
     run: ({ query: { mac, ip, name }, caller }, network) => {
       checkSeesPeople(caller);
 
+      // `personKey` ignores case, accents and extra spaces.
       const matchesName = (text = "") =>
         text !== "" && personKey(text).includes(personKey(name ?? ""));
+      // `hostFor` removes the fields that this caller isn't allowed to see.
       const hosts = network
         .list()
         .map((host) => hostFor(audienceOf(caller), host))

@@ -10,7 +10,7 @@ import { phoneTable, requestTable } from "./tables.ts";
 
 /**
  * Returns the owner of each personal device, by MAC address. "Ana" and "ana" are the same person,
- * so all of their hosts get the same spelling.
+ * so all of their hosts get the same spelling. The result is cached until `phoneTable` changes.
  */
 export const ownersByMac = ofTables([phoneTable], (replica): ReadonlyMap<string, string> => {
   const rows = phoneTable.rows(replica);
@@ -32,7 +32,10 @@ function chooseSpellings(names: readonly string[]): ReadonlyMap<string, string> 
   return chosen;
 }
 
-/** Returns the names that users of unregistered hosts have requested, by MAC address. */
+/**
+ * Returns the open requests to register a host under an existing person's name, as a map from MAC
+ * address to name. If a host has several requests, the latest wins.
+ */
 export function requestedNames(replica: Replica): ReadonlyMap<string, string> {
   const owners = ownersByMac(replica);
   const rows = requestTable

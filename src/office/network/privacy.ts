@@ -10,9 +10,9 @@ import type { HostDocument } from "./schemas.ts";
 /**
  * Returns a host without the fields that the reader may not see.
  *
- * Only administrators can see when someone left. This also covers hosts without a name, whose
- * owners may have removed their registration or never made one. For the same reason, only
- * administrators see the name that a host gives itself, such as `Anas-MacBook`.
+ * Only administrators can see when someone left. Any host that isn't known to be office equipment
+ * may be someone's phone, so its times are hidden while it is away. The name that a host gives
+ * itself (`found`), such as `Anas-MacBook`, is always hidden.
  */
 export function hostFor(reader: Audience, host: HostDocument): HostDocument {
   if (reader === "administrators") return host;
@@ -27,6 +27,9 @@ export function hostFor(reader: Audience, host: HostDocument): HostDocument {
   };
 }
 
+/**
+ * Whether a host has no owner, and is a Pi, a device, a router, or was named by an administrator.
+ */
 function isEquipment({ person, name, node_name: pi, device, router }: HostDocument): boolean {
   return person === undefined && (name ?? pi ?? device ?? router) !== undefined;
 }

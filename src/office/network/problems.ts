@@ -12,7 +12,9 @@ const HOST_ID_LENGTH = 8;
 /** Returns a problem for each watched host that is gone, or that no Pi can check. */
 export function hostProblems(network: Network, context: FeatureContext): readonly Problem[] {
   return network.watched().flatMap((host) => {
+    // "not-checked" isn't a problem yet, because a Pi has only just started looking for the host.
     if (host.state === "here" || host.reason === "not-checked") return [];
+
     const hostFault = fault(host.state === "gone" ? "host-missing" : "host-unwatched");
     return problemOf(hostFault, { subject: hostSubject(host, context), room: "" });
   });

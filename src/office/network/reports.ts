@@ -33,7 +33,7 @@ const sanitiseRecord = oncePer(
   }),
 );
 
-/** Returns the reports of all Pis by MAC address, newest first. */
+/** Returns the reports of all Pis by MAC address, newest first. It is cached until one changes. */
 export const reportsByMac = ofTables(
   [hostTable],
   (replica): ReadonlyMap<string, readonly HostReport[]> => {
@@ -48,7 +48,10 @@ export const reportsByMac = ofTables(
   },
 );
 
-/** A total order that depends on the entries alone, so that all Pis agree. */
+/**
+ * Sorts reports in the same way on every Pi. A Pi chooses a higher `version` than all that it knows
+ * when a host arrives or changes its address, so the later report wins even if clocks are wrong.
+ */
 function latestFirst(left: HostReport, right: HostReport): number {
   return (
     right.version - left.version ||

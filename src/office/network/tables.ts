@@ -1,5 +1,10 @@
 // The replicated tables of the network feature. They hold each Pi's reports about hosts and
 // subnets, and the owners and names that people have given to hosts.
+//
+// In a `singleWriterTable`, each Pi has its own rows, and the first number in a field such as
+// `uint(3, MAX)` identifies that field in the binary encoding. In an `lwwMap`, all Pis edit the
+// same rows. There, `hasFields` merges concurrent edits field by field, `isPrivate` wipes replaced
+// values from all disks, and `log` limits what the audit log records.
 
 import * as v from "valibot";
 import { many, nested, oneOf, optional, record, text, uint } from "#base/bytes/tlv";
@@ -10,6 +15,7 @@ import { lwwMap } from "#mesh/tables/lww-map";
 import { singleWriterTable } from "#mesh/tables/single-writer-table";
 import { hostLabelBody, NAME_SOURCES, personName, phoneCode } from "./schemas.ts";
 
+/** The API's live lists that have to be refreshed when one of these tables changes. */
 const lists = ["network", "people"];
 const macKey = textKey((mac) => /^(?:[0-9a-f]{2}:){5}[0-9a-f]{2}$/.test(mac));
 const subnetKey = textKey(
@@ -45,6 +51,7 @@ const hostRecord = record({
   maker: optional(text(6, MAKER_LENGTH_MAX * UTF8_BYTES_MAX)),
   /** Set to 1 if several hosts use this MAC address, for example behind a Wi-Fi repeater. */
   shared: optional(uint(7, 1)),
+  /** The name that the host itself uses on the network. */
   foundName: optional(
     nested(12, record({ name: text(1, LABEL_BYTES_MAX), source: oneOf(2, NAME_SOURCES) })),
   ),
@@ -59,7 +66,8 @@ export const hostTable = singleWriterTable({
   name: "host",
   key: keyOfParts({ mac: macKey, subnet: subnetKey }),
   record: hostRecord,
-  // Without a battery-backed clock, a Pi can't tell a restart from a weekend without power.
+  // Without a battery-backed clock, a Pi can't tell a restart from a weekend without power. Its
+  // saved reports may be very old, so each host has to be probed again.
   afterRestart: (host) => ({ ...host, state: "unchecked" as const }),
   lists,
   isSavedSeldom: true,
@@ -84,7 +92,10 @@ const subnetRecord = record({
   macs: many(text(3, MAC_BYTES), PI_MACS_MAX),
   wired: optional(uint(4, 1)),
   routerMac: optional(text(5, MAC_BYTES)),
-  /** The first sweep has probed all addresses before this offset in the subnet. */
+  /**
+   * The progress of the first full scan: all addresses before this offset in the subnet have been
+   * probed.
+   */
   sweptUpTo: uint(6),
   // Don't reuse the field number 7: saved rows may still have it.
 });
@@ -106,7 +117,10 @@ const homeNetwork = record({
 export type HomeNetwork = Parameters<typeof homeNetwork.encode>[0];
 export const HOME_NETWORKS_MAX = 16;
 
-/** The networks in which a node that is not installed first ran. See `office-networks.ts`. */
+/**
+ * The networks in which a node first ran, if it isn't an installed Pi. This lets a laptop tell the
+ * office from a café. See `office-networks.ts`.
+ */
 export const homeNetworksTable = singleWriterTable({
   name: "home-networks",
   key: singleKey,
@@ -114,7 +128,10 @@ export const homeNetworksTable = singleWriterTable({
   durability: "durable",
 });
 
-/** The owner of each registered host. `people/phones.ts` says who may change a row. */
+/**
+ * The owner of each registered host, and the code with which they can register another host under
+ * the same name. `people/phones.ts` says who may change a row.
+ */
 export const phoneTable = lwwMap({
   name: "phone",
   key: macKey,

@@ -1,14 +1,17 @@
 // Checks whether the Pis agree on everything that people have set, such as targets, devices, rules,
-// names and access.
+// names and access. These are stored in last-writer-wins (LWW) maps.
 //
-// Each Pi publishes a short hash of its LWW maps together with its connections. Readings are left
-// out, because in a large office some are always in transit, so the hashes would rarely be equal.
+// Each Pi publishes a short hash of those maps in `connectionsTable`. Readings are left out,
+// because in a large office some are always in transit, so the hashes would rarely be equal.
 //
-// A connection doesn't prove that data gets through. For example, a VPN with a wrong MTU passes
-// handshakes and drops everything larger. So each Pi also checks the result from end to end. It
-// makes progress with another Pi when a new entry from that Pi arrives, unless that Pi is stuck on
-// a different hash. Pis that are in contact but make no progress report a fault. If data only flows
-// in one direction, the Pi that receives nothing notices, and its fault reaches the other Pi.
+// A connection doesn't prove that data gets through. For example, a misconfigured VPN passes
+// handshakes and drops larger packets. So we report another Pi as "stalled" if we are in contact
+// with it, but make no progress for several minutes. There is no progress in two cases:
+// - No new entry arrives from that Pi, although every Pi writes one at least every `ALIVE_MS`.
+// - Its hash differs from ours, and doesn't change.
+//
+// If data only flows in one direction, the Pi that receives nothing notices, and its fault reaches
+// the other Pi.
 
 import { concatBytes, equalBytes, utf8 } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";

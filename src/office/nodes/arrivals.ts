@@ -16,8 +16,10 @@ export function arrivalsOf({
   joinedAs,
 }: Pick<BareNode, "replica" | "joinedAs">): Arrivals {
   const uses = [...replica.origins()].flatMap(({ origin }) => {
+    // `origin` is a Pi's ID. `names` has the name and rooms that it joined with, and `rank` is its
+    // position in the order of joining.
     const { names = [], rank = 0 } = joinedAs(origin) ?? {};
-    // A missing name or room defaults to an empty list, which `flat` removes.
+    // Add what an administrator has chosen. A missing value becomes [], which `flat` removes.
     const { name = [], room = [] } = piTable.get(replica, origin) ?? {};
     return [...new Set([names, name, room].flat())].map((nameOrRoom) => ({
       nameOrRoom,

@@ -163,7 +163,10 @@ export function detectIsolation(replica: Replica, self: NodeId, nowMs: Millis) {
   return offline > reached ? { reached, others: reached + offline } : undefined;
 }
 
-/** The published connections of each Pi that has not stopped. */
+/**
+ * Returns the published connections of each Pi that has not stopped. The result is cached, and
+ * stays the same object until the table changes.
+ */
 const connectionsOf = ofTables(
   [connectionsTable],
   (replica): ReadonlyMap<NodeId, readonly NodeId[]> => {
@@ -182,6 +185,7 @@ interface ContactMemory {
   readonly assumedMs: WeakMap<OriginState, Millis>;
 }
 
+/** Returns the mutable state that this file keeps for a replica, and creates it on first use. */
 const memoryOf = oncePer(
   (_: Replica): ContactMemory => ({
     reached: new Set(),
@@ -191,8 +195,9 @@ const memoryOf = oncePer(
 );
 
 /**
- * Returns `self` and the Pis that a chain of connections leads to. Both ends must publish a
- * connection, so that one Pi's outdated row doesn't keep a stopped or failed Pi in contact.
+ * Returns `self` and the Pis that a chain of connections leads to, and records the time for any Pi
+ * that has dropped out. Both ends must publish a connection, so that one Pi's outdated row doesn't
+ * keep a stopped or failed Pi in contact.
  */
 function reachedNodes(replica: Replica, self: NodeId, nowMs: Millis): ReadonlySet<NodeId> {
   const memory = memoryOf(replica);
@@ -222,9 +227,11 @@ function reachedNodes(replica: Replica, self: NodeId, nowMs: Millis): ReadonlySe
 }
 
 /**
- * Whether a lost Pi still lists a neighbour that has dropped it, which a running Pi would have
- * corrected. Without this check, a Pi that restarts could revive a dead neighbour for a moment,
- * because their two outdated rows confirm each other.
+ * Whether a lost Pi has published no connections since, and still lists a neighbour that has
+ * dropped it. A running Pi would have corrected that.
+ *
+ * Suppose that A and B lose power, and only A comes back. For a moment, their old rows still list
+ * each other, so without this check, B would seem to be reached through A.
  */
 function isStillLost(replica: Replica, id: NodeId): boolean {
   const { reached, reachedMs } = memoryOf(replica);

@@ -17,7 +17,10 @@ import { FAULTS_MAX, faultsTable } from "./tables.ts";
 
 /** How often faults are collected. Shorter-lived faults aren't worth a message to all Pis. */
 const CHECK_MS = 15 * SECOND_MS;
-/** The time that new settings need in order to fail, as when a broker refuses a password. */
+/**
+ * After a change of the settings, we wait this long for any resulting fault to appear, as when a
+ * broker refuses a new password.
+ */
 const AFTER_CHANGE_MS = 2 * SECOND_MS;
 
 export class FaultPublisher implements Service {
@@ -47,8 +50,11 @@ export class FaultPublisher implements Service {
     this.faultsFound = collected.sort((left, right) => rankOf(left) - rankOf(right));
 
     const faults = limitFaults(this.faultsFound).map(recordOfFault);
+    // Each Pi has a single row, whose key is `ONLY`.
     const written = faultsTable.get(context.replica, context.self, ONLY)?.faults ?? [];
     const nowMs = context.clock.monotonicMs();
+    // A change in the types of fault is written at once. If only their details have changed, the
+    // write waits until the row is old enough.
     if (!isNews(written, faults, nowMs - this.writtenMs)) return;
 
     this.writtenMs = nowMs;
@@ -63,6 +69,8 @@ export class FaultPublisher implements Service {
   private findUnknownData(): readonly Fault[] {
     const { replica, self, mesh, clock } = this.context;
     const ignored = [self, ...offlineNodes(replica, self, clock.monotonicMs())];
+    // Every Pi writes an entry under `INCARNATION_KEY` when it starts. That entry belongs to no
+    // table.
     const isUnknown = (table: string) => table !== INCARNATION_KEY && !mesh.tables.of(table);
     const newer = [...replica.origins()].find(
       ({ origin, keys }) => !ignored.includes(origin) && keys.names().some(isUnknown),
@@ -78,7 +86,10 @@ function limitFaults(faults: readonly Fault[]): readonly Fault[] {
   return [...kept, fault("too-many-problems", { count: faults.length - kept.length })];
 }
 
-/** Leaves out the codes of the diagnoses if an entry only has room for their English texts. */
+/**
+ * If the faults are too large for one entry, drops the codes for translating them (`diagnosis`),
+ * and keeps their English texts.
+ */
 function fitIntoEntry(faults: readonly FaultRecord[]): readonly FaultRecord[] {
   if (faultsTable.encode({ faults }).length <= VALUE_BYTES_MAX) return faults;
   return faults.map((record) => ({ ...record, diagnosis: undefined }));

@@ -12,7 +12,7 @@ import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 const NAME_BYTES_MAX = 48;
 const TEXT_BYTES_MAX = 300;
 const FIGURES_MAX = 4;
-const TYPE = /^[a-z0-9-]+$/;
+const VALID_TYPE_NAME = /^[a-z0-9-]+$/;
 
 /** Figures can change constantly, so changed texts and numbers are only written this often. */
 const WORDS_PAUSE_MS = 10 * SECOND_MS;
@@ -48,8 +48,9 @@ export function recordOfFault(fault: Fault): FaultRecord {
 }
 
 /**
- * Reads another Pi's record. Returns undefined if its type is malformed, or isn't about one of
- * these subjects. A fault of an unknown type is returned with its English text.
+ * Reads another Pi's record. `subjects` lists what the fault may be about, such as a Pi or a
+ * device. Returns undefined if it is about something else, or if its type is malformed. A type that
+ * this version doesn't know is returned with its English text.
  */
 export function faultOfRecord(
   { type, figures: figureRecords, text, diagnosis }: FaultRecord,
@@ -62,7 +63,7 @@ export function faultOfRecord(
     ]),
   );
 
-  if (!isProblemType(type)) return TYPE.test(type) ? { type, figures, text } : undefined;
+  if (!isProblemType(type)) return VALID_TYPE_NAME.test(type) ? { type, figures, text } : undefined;
   if (!subjects.includes(PROBLEM_TYPES[type].subject)) return undefined;
   return { type, figures, ...(diagnosis && { diagnosis }) };
 }

@@ -29,6 +29,7 @@ export const nodesFeature: Feature<Nodes> = {
       keyOf: ({ id }) => id,
       // A change in these fields alone doesn't cause an item to be sent again.
       ignoredFields: ["age_s"],
+      // Dashboards are only kept up to date on when a Pi was last heard if it isn't online.
       ageS: ({ state, age_s }) => (state === "online" ? undefined : age_s),
     }),
     liveList({

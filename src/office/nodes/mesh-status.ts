@@ -35,6 +35,10 @@ const COUNTERS: readonly (readonly [name: string, label: string, help: string])[
 export class MeshStatus implements Service {
   constructor(
     private readonly context: FeatureContext,
+    /**
+     * Returns the order in which Pis joined, which decides who gets a name that several of them
+     * use.
+     */
     private readonly arrivals: () => Arrivals,
     private readonly agreement: Agreement,
   ) {}
@@ -142,6 +146,10 @@ export class MeshStatus implements Service {
     return detail === undefined ? [] : [fault("discovery-failing", { detail })];
   }
 
+  /**
+   * Reports Pis that run from copies of one SD card. The copy that has stopped writing (`isClone`)
+   * reports itself, and all other Pis report the shared identity.
+   */
   private identityFaults(): readonly Fault[] {
     const { mesh } = this.context;
     if (mesh.isClone) return [fault("sd-card-cloned")];

@@ -35,6 +35,7 @@ export interface NamingParts {
   readonly roomSource: "configured" | "name";
   /** The node is neither installed nor configured by a file. */
   readonly isAdHoc?: boolean;
+  /** Returns the Pis that claim each name, in the order in which they joined the office. */
   arrivals(): Arrivals;
 }
 
@@ -51,24 +52,25 @@ export class Naming implements NodeNaming, Service {
   }
 
   get name(): string {
-    return this.given?.name ?? this.defaultNaming().name;
+    return this.assigned?.name ?? this.defaultNaming().name;
   }
 
   get room(): string {
-    return this.given?.room ?? this.defaultNaming().room;
+    return this.assigned?.room ?? this.defaultNaming().room;
   }
 
   /** Whether this node runs on someone's own computer, and hasn't been assigned to a room. */
   get isRoomUnchosen(): boolean {
-    return this.parts.isAdHoc === true && this.given?.room === undefined;
+    return this.parts.isAdHoc === true && this.assigned?.room === undefined;
   }
 
   /** Restores the suffix that this node had before, and starts watching for a name conflict. */
   start(): void {
     const { replica, self, mesh } = this.context;
     const { name } = this.parts.configured;
+    // `distinctName` adds the suffix. If we published that name before the restart, keep it.
     this.isTaken = nodeTable.get(replica, self, ONLY)?.name === distinctName(name, self);
-    mesh.every(POLL_MS, () => this.poll());
+    mesh.every(POLL_MS, () => this.renameIfTaken());
   }
 
   /** Sets the key of the configured room, once the `rooms` feature has looked it up. */
@@ -86,7 +88,7 @@ export class Naming implements NodeNaming, Service {
   }
 
   /** The name and room that an administrator has given this node, if any. */
-  private get given() {
+  private get assigned() {
     return piTable.get(this.context.replica, this.context.self);
   }
 
@@ -100,18 +102,19 @@ export class Naming implements NodeNaming, Service {
     return { name, room: roomSource === "name" ? distinctName(room, this.context.self) : room };
   }
 
-  private poll(): void {
-    if (this.isTaken || this.given?.name !== undefined) return;
+  private renameIfTaken(): void {
+    if (this.isTaken || this.assigned?.name !== undefined) return;
 
     const { self, log } = this.context;
     const { name } = this.parts.configured;
     const others = this.findReachableNamesakes(name, self);
     if (others.length === 0) return;
 
+    // The Pi that joined first keeps the name. A Pi that isn't in the list ranks last.
     const order = this.parts.arrivals().get(name) ?? [];
-    const isBefore = (id: NodeId) =>
+    const ranksBeforeUs = (id: NodeId) =>
       order.includes(id) && (!order.includes(self) || order.indexOf(id) < order.indexOf(self));
-    if (!others.some(isBefore)) return;
+    if (!others.some(ranksBeforeUs)) return;
 
     this.isTaken = true;
     const renamed = `Another Pi is already called ${name}, so this Pi is now called ${this.name}.`;
@@ -119,8 +122,8 @@ export class Naming implements NodeNaming, Service {
   }
 
   /**
-   * Returns the reachable nodes that have this name. Unreachable nodes don't count, because the
-   * node on this Pi's previous SD card has the same name.
+   * Returns the reachable nodes that have this name. Unreachable nodes don't count, so that a Pi
+   * with a new SD card doesn't lose its name to the node that ran from its old card.
    */
   private findReachableNamesakes(name: string, except: NodeId): readonly NodeId[] {
     const { replica, self, clock } = this.context;

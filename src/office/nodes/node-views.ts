@@ -1,5 +1,9 @@
 // Reads the office's nodes from the replica: their names, rooms and addresses, and whether they are
 // online.
+//
+// Each node describes itself in one row of `nodeTable`, under the key `ONLY`. The replica groups
+// rows by their "origin", which is the node that wrote them, so an `OriginState` is all the data
+// from one node. A node is "silent" once it has been offline for longer than a restart takes.
 
 import { groupBy } from "#base/group-by";
 import type { Address } from "#base/id";
@@ -46,9 +50,9 @@ const NO_ARRIVALS: Arrivals = new Map();
 export interface NamedNode {
   readonly node: OriginState;
   readonly name: string;
-  /** Whether the node's readings count as stale. See `unprovenNodes`. */
+  /** Whether nothing proves that the node is still running, so that its readings count as stale. */
   readonly isUnproven: boolean;
-  /** Whether other Pis take over the node's network devices. See `absentNodes`. */
+  /** Whether the node is considered gone, so that other Pis take over its network devices. */
   readonly isAbsent: boolean;
 }
 
@@ -68,8 +72,9 @@ export function namedNodes(
   const absent = new Set(absentNodes(replica, self, nowMs));
   const unproven = new Set(unprovenNodes(replica, self, nowMs));
 
-  // List everything that the result depends on. The two maps sit between the sets as separators, so
-  // that the list changes when an ID moves from one set to another.
+  // The cached result is valid while this list of its inputs stays the same, item by item. The
+  // order matters: if two sets were adjacent, an ID could move from the end of one to the start of
+  // the next without changing the list. The two maps therefore sit between the sets.
   const basis = [
     ...silent,
     arrivals,
@@ -126,7 +131,10 @@ export function roomOfNode(node: OriginState | undefined): string {
   return isName(room) ? room : "";
 }
 
-/** Like `roomOfNode`, but returns "" for a room that is just named after someone's computer. */
+/**
+ * Like `roomOfNode`, but returns "" if the node runs on someone's own computer and hasn't been
+ * assigned to a room. Its room is then only a placeholder that is named after the computer.
+ */
 export function chosenRoomOfNode(node: OriginState): string {
   return nodeRecordOf(node)?.isRoomUnchosen ? "" : roomOfNode(node);
 }
@@ -136,6 +144,7 @@ export function nodeName(replica: Replica, id: NodeId): string {
   return publishedNames(replica).get(id) ?? id.slice(-8).toLowerCase();
 }
 
+/** Returns the name that each node has published. The map is cached until `nodeTable` changes. */
 const publishedNames = ofTables([nodeTable], (replica): ReadonlyMap<NodeId, string> => {
   const names = new Map<NodeId, string>();
   for (const state of replica.origins()) {

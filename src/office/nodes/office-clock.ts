@@ -41,9 +41,12 @@ function estimateOffsets({ self, replica, clock }: ClockContext): ReadonlyMap<No
     }
     if (newest === undefined) continue;
 
-    // A Pi with an unset clock stamps its entries with the last time it knew, so ignore that.
+    // A Pi with an unset clock stamps its entries with the last time it knew, which looks
+    // plausible. We use the time 0 instead, which the callers leave out as unset.
     const { faults = [] } = faultsTable.get(replica, origin, ONLY) ?? {};
     const isUnset = faults.some((published) => isOfType(published, "clock-unset"));
+    // Otherwise, the node's clock now shows the entry's timestamp plus the time since we received
+    // it.
     const wallMs = isUnset ? 0 : newest.entry.stamp.wallMs + nowMs - newest.heardMs;
     ahead.set(origin, wallMs - clock.wallMs());
   }

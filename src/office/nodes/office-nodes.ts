@@ -36,15 +36,16 @@ export class Nodes {
 
     this.self = context.self;
     this.time = new OfficeTime(context);
-    const settings = createSettingsHash(context);
-    const agreement = run(new Agreement(context, settings));
+    // The Pis compare hashes of their settings, to detect when changes don't get through.
+    const settingsHash = createSettingsHash(context);
+    const agreement = run(new Agreement(context, settingsHash));
     this.status = run(new MeshStatus(context, () => this.arrivals(), agreement));
 
     const { node: configured, roomSource, isAdHoc } = context.config;
     this.naming = run(
       new Naming(context, { configured, roomSource, isAdHoc, arrivals: () => this.arrivals() }),
     );
-    run(new SelfPublisher(context, this.naming, settings));
+    run(new SelfPublisher(context, this.naming, settingsHash));
     this.publisher = run(new FaultPublisher(context));
   }
 
@@ -73,7 +74,8 @@ export class Nodes {
   }
 
   /**
-   * Returns which Pis first used each name and room. The object is reused until that may change.
+   * Returns, for each name of a Pi or a room, the Pis that are entitled to it, in the order in
+   * which they joined. This decides who keeps a name that several Pis claim. The result is cached.
    */
   arrivals(): Arrivals {
     this.cachedArrivals ??= arrivalsOf(this.context);

@@ -1,6 +1,7 @@
 // The API operations that describe the mesh, and the lookup of the Pi that a request refers to.
-// Later features serve `/v1/nodes`: `trust/members` lists and removes Pis, because it knows who has
-// joined, and `overview` renames and moves them, because that can create a room.
+// `/v1/nodes` is served by features that build on this one: `trust/members` lists and removes Pis,
+// because it knows who has joined, and `overview` renames and moves them, because that can create a
+// room.
 
 import * as v from "valibot";
 import { itemGone } from "#base/problems/refusals";
@@ -35,6 +36,7 @@ export const nodeOperations: readonly Operation<Nodes>[] = [
     run: ({ caller }, nodes) =>
       scrapeTargets(
         nodes.list(),
+        // "socket" is the local socket file, and "machine" is the loopback interface.
         ["socket", "machine"].includes(caller.from) ? "here" : "elsewhere",
       ),
   }),
@@ -97,6 +99,7 @@ export function scrapeTargets(
       node_name: name,
       room,
       __meta_watercooler_id: id,
+      // Prometheus turns this label into the query parameter `scope=own`.
       __param_scope: "own",
       ...(isSecure && { __scheme__: "https" }),
     };

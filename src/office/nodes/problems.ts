@@ -1,5 +1,6 @@
 // Lists the problems of the Pis. It combines what this Pi observes, such as another Pi being
-// offline, with the faults that each Pi publishes about itself.
+// offline, with the faults that each Pi publishes about itself. A fault says what is wrong. A
+// problem is a fault together with its subject, which here is a Pi or the whole office.
 
 import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
@@ -71,6 +72,7 @@ function piSubject({ id, name }: Pick<NodeView, "id" | "name">): Problem["subjec
   return { kind: "pi", id, name };
 }
 
+/** Reads the faults in a Pi's single (`ONLY`) row, and skips those about other kinds of subject. */
 function publishedFaults({ replica }: ProblemContext, pi: NodeId): readonly Fault[] {
   const records = faultsTable.get(replica, pi, ONLY)?.faults ?? [];
   return records.flatMap((record) => faultOfRecord(record, ["pi", "office"]) ?? []);
@@ -79,12 +81,13 @@ function publishedFaults({ replica }: ProblemContext, pi: NodeId): readonly Faul
 /** Merges several Pis' reports of the same problem into one, which lists all of those Pis. */
 function mergeReports(reports: readonly Problem[]): readonly Problem[] {
   const [first] = reports;
+  // Only the office's problems have reporters. For a Pi's own problem, just drop the duplicates.
   if (first?.reported_by === undefined) return reports.slice(0, 1);
 
-  const distinct = [
+  const onePerPi = [
     ...new Map(reports.map((report) => [report.reported_by?.[0], report])).values(),
   ];
-  const ids = distinct.flatMap(({ reported_by = [] }) => reported_by);
-  const names = distinct.flatMap(({ reported_by_names = [] }) => reported_by_names);
+  const ids = onePerPi.flatMap(({ reported_by = [] }) => reported_by);
+  const names = onePerPi.flatMap(({ reported_by_names = [] }) => reported_by_names);
   return [{ ...first, reported_by: ids, reported_by_names: names }];
 }

@@ -1,5 +1,9 @@
-// The tables for restart requests and for the state of each Pi's updater. They let the other Pis
-// tell a planned restart from a failure. The `updates` feature acts on them.
+// The tables for restart requests and for the state of each Pi's updater, which is the separate
+// service that installs packages. They let the other Pis tell a planned restart from a failure. The
+// `updates` feature acts on them.
+//
+// In the binary records, a field's first argument is its ID, and the second is its maximum size or
+// value. `uint(2, 1)` is therefore a flag that is 0 or 1.
 
 import * as v from "valibot";
 import { many, mapped, nested, oneOf, optional, record, text, uint } from "#base/bytes/tlv";
@@ -54,6 +58,7 @@ const updaterRecord = record({
   boot: text(1, BOOT_LENGTH_MAX),
   /** 1 if the Pi has a source from which it can download updates. */
   hasSource: uint(2, 1),
+  /** 1 if the operating system asks for a reboot. */
   needsRestart: uint(3, 1),
   /** The newest release that the Pi's update source offers. */
   newest: optional(versionField(4)),

@@ -93,8 +93,12 @@ export const meshConnectionSchema = v.object({
 
 /** The mesh as one node sees it. */
 export const meshSchema = v.object({
+  /** The ID of the office. */
   mesh: nodeId,
   self: nodeId,
+  /**
+   * The node's current neighbours. `passive` lists the nodes that can replace a failed neighbour.
+   */
   active: list(nodeId),
   passive: list(nodeId),
   nodes: described(wholeNumber, "The number of Pis that this Pi knows."),
@@ -114,7 +118,9 @@ export const meshSchema = v.object({
       "The number of Pis that are known to have the same settings as this Pi, including itself.",
     ),
   }),
+  /** The number of entries in the node's copy of the replicated state. */
   entries: wholeNumber,
+  /** Eager neighbours are sent new entries in full. Lazy ones are only told that they exist. */
   broadcast: v.object({ eager: list(nodeId), lazy: list(nodeId) }),
   connections: list(meshConnectionSchema),
 });

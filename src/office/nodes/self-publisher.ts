@@ -1,5 +1,6 @@
 // Publishes this node's name, addresses, connections and heartbeat, and announces when it stops.
-// `contact.ts` uses these rows to decide which Pis are online.
+// `contact.ts` uses these rows to decide which Pis are online. A Pi has one row in each of these
+// tables, whose key is `ONLY`.
 //
 // It also notifies open dashboards when another Pi goes offline. That happens through a timeout, so
 // there is no new entry that would update them.
@@ -21,13 +22,17 @@ const CHECK_MS = 2 * SECOND_MS;
 /** Changes of connections within this time are handled together. */
 const GATHER_MS = 250;
 /**
- * After a change of the settings, every Pi publishes a new hash. Pausing this long for each Pi in
- * the office limits them to 20 hashes per second in total.
+ * After a change of the settings, every Pi publishes a new hash of them, so that the Pis can check
+ * that they agree. Each Pi waits this long, times the number of Pis, between such writes. That
+ * limits the whole office to 20 hashes per second.
  */
 const HASH_PAUSE_MS = 50;
 /** After this node starts, recently heard Pis are assumed to be in contact for this long. */
 const START_GRACE_MS = 3 * SECOND_MS;
-/** This is generous, because after a crash the SD card lacks the last heartbeats. */
+/**
+ * Covers two heartbeat intervals, plus the time for which saving heartbeats can be delayed. After a
+ * crash, the SD card lacks the heartbeats of that time.
+ */
 const RECENTLY_HEARD_MS = 2 * ALIVE_MS + SELDOM_FLUSH_MS;
 
 export class SelfPublisher implements Service {
@@ -45,7 +50,7 @@ export class SelfPublisher implements Service {
   constructor(
     private readonly context: FeatureContext,
     private readonly naming: NodeNaming,
-    private readonly settings: SettingsHash,
+    private readonly settingsHash: SettingsHash,
   ) {}
 
   start(): void {
@@ -62,7 +67,7 @@ export class SelfPublisher implements Service {
     mesh.onEntries((entries) => {
       if (entries.some(({ key }) => connectionsTable.has(key))) this.pollSoon();
     });
-    replica.onKeyChange([this.settings], () => this.pollSoon());
+    replica.onKeyChange([this.settingsHash], () => this.pollSoon());
   }
 
   stop(): void {
@@ -126,9 +131,11 @@ export class SelfPublisher implements Service {
   }
 
   /**
-   * Publishes this node's connections and settings hash when they change. If no neighbour confirms
-   * a published connection, the others would consider this node offline. It then writes the row
-   * once a second to refute that.
+   * Publishes this node's connections and settings hash when they change.
+   *
+   * A connection is confirmed if the neighbour's row lists this node too. If none is confirmed, the
+   * others would consider this node offline. It then rewrites its row once a second to prove that
+   * it is running.
    */
   private writeConnections(): void {
     const { replica, self, clock, overlay } = this.context;
@@ -145,7 +152,7 @@ export class SelfPublisher implements Service {
 
     const ageMs = nowMs - (ownRow?.heardMs ?? -Infinity);
     const mustProveAlive = mayLookOffline && ageMs >= SECOND_MS;
-    const settings = this.settings.now();
+    const settings = this.settingsHash.now();
     const isHashOld = !equalBytes(ownRow?.value.settings ?? settings, settings);
     const isHashDue = isHashOld && ageMs >= HASH_PAUSE_MS * [...replica.origins()].length;
     if (isHashOld && !isHashDue) this.pollSoon();

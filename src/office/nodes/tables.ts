@@ -1,4 +1,8 @@
 // The replicated tables in which each Pi describes itself, and in which administrators name Pis.
+//
+// In a `singleWriterTable`, each Pi writes its own row. The row is dropped when that Pi restarts if
+// `afterRestart` returns undefined. Any Pi can edit an `lwwMap`, and the last write wins. In a
+// `record`, each field has a field number and a maximum, so `uint(7, 1)` is field 7, with 0 or 1.
 
 import * as v from "valibot";
 import { bytes, many, nested, optional, record, text, uint } from "#base/bytes/tlv";
@@ -45,6 +49,7 @@ export const piTable = lwwMap({
   key: nodeKey,
   schema: v.object({ name: v.optional(name), room: v.optional(name) }),
   log: "with value",
+  // The name and the room are merged separately, so concurrent edits of both are kept.
   hasFields: () => true,
   example: { key: EXAMPLE_KEY, value: { name: "lab-pi", room: "lab" } },
   lists,
@@ -53,9 +58,11 @@ export const piTable = lwwMap({
 export const SETTINGS_HASH_BYTES = 8;
 
 /**
- * A Pi's neighbours in the overlay, or a flag that it shut down cleanly. `contact.ts` uses this to
- * decide which Pis are online. The hash for `agreement.ts` is in the same entry, so that new
- * connections never appear together with an old hash.
+ * The Pis that a Pi is directly connected to (`active`), or a flag that it shut down cleanly.
+ * `contact.ts` uses this to decide which Pis are online.
+ *
+ * `settings` is a hash with which `agreement.ts` checks that the Pis have the same settings. It is
+ * in the same entry, so that new connections never appear together with an old hash.
  */
 export const connectionsTable = singleWriterTable({
   name: "connections",
@@ -79,6 +86,7 @@ export const aliveTable = singleWriterTable({
   record: record({ uptimeMs: uint(1) }),
   afterRestart: () => undefined,
   lists,
+  // A heartbeat may reach dashboards with a short delay, and the disk up to 15 minutes later.
   isRoutine: true,
   isSavedSeldom: true,
 });

@@ -15,7 +15,10 @@ import { roomTable } from "../rooms/tables.ts";
 import { thermostatTable } from "../rooms/targets/tables.ts";
 import { settingsDocument } from "../settings/view.ts";
 
-/** Returns the office file. It includes empty sections, so that `prune` applies to those too. */
+/**
+ * Returns the office file. Empty sections are included, because an import with `--prune` only
+ * removes unlisted items from the sections that are in the file.
+ */
 export function exportOffice(context: FeatureContext): Values {
   const { replica, use } = context;
   const pis = use(nodesFeature).list();
@@ -34,7 +37,9 @@ export function exportOffice(context: FeatureContext): Values {
 
 function exportRooms({ replica, use }: FeatureContext): Values {
   const existing = roomTable.rows(replica).filter(({ value }) => !value.deleted);
-  // Include floors and buildings, so that another office can tell rooms with one name apart.
+  // Also export rooms without stored settings if they have a floor, a building or a `label`, so
+  // that another office can tell rooms with one name apart. A room only has a label if it shares
+  // its name. If a room has stored settings, those are exported instead.
   const placed = use(roomsFeature)
     .known()
     .filter(({ floor, building, label }) => (floor ?? building ?? label) !== undefined)

@@ -26,6 +26,7 @@ export const officeFileFeature: Feature<object> = {
       needs: "admin",
       returns: schemas.officeFileDocumentSchema,
       run: ({ caller, context }) => {
+        // Add the export to the audit log.
         caller.record("export");
         return exportOffice(context);
       },
@@ -56,6 +57,8 @@ export const officeFileFeature: Feature<object> = {
       },
       run: async ({ query, body, caller, context }) => {
         const changes = importChanges(context, body, query.prune === "yes" ? "remove" : "keep");
+        // `check` stores nothing, and also returns the changes that ours imply. Errors are
+        // rewritten to point to keys in the file instead of table rows.
         const checked = await caller.check(changes).catch(rethrowWithKeysOfFile);
         const preview = previewChanges(context, checked);
         if (query.dry_run !== "yes" && changes.length > 0) {

@@ -1,4 +1,9 @@
-// Compares an office file with the office, and builds the changes that make the office match it.
+// Builds the changes that make the office match an office file, which is a YAML export of its
+// settings, rooms and devices.
+//
+// Whatever the file omits is normally kept. With "remove" (the `--prune` option), it is deleted,
+// but only in the sections that the file has. Setting a key to null clears it. Exports show secrets
+// as placeholders such as "(set)", which `secretHint` recognises.
 //
 // A change without a value, such as `deviceTable.change(id)`, deletes its row.
 
@@ -112,14 +117,15 @@ export function importChanges(
     ...differing,
   ];
   const needed = resolveRoomKeys(context, changes).filter((change) => !isStored(context, change));
-  return [...needed, ...keepListed(context, needed, wanted, settings)];
+  return [...needed, ...protectListedValues(context, needed, wanted, settings)];
 }
 
 /**
- * Stores an unchanged mode or rule of the file again if `changes` would delete it as a side effect.
- * Otherwise, the office wouldn't match the file until it was imported a second time.
+ * Returns changes that write some of the file's unchanged values again. A change can imply others,
+ * as when removing a room's last heater deletes its thermostat's mode. If the file lists such a
+ * value, writing it explicitly keeps it from being deleted.
  */
-function keepListed(
+function protectListedValues(
   { features, replica }: FeatureContext,
   changes: readonly Change[],
   rows: readonly Change[],
@@ -139,9 +145,12 @@ function keepListed(
 }
 
 /**
- * Returns the values with which the items of a file are completed. An export leaves out a room's
- * name if only a Pi's file has it, but an import must keep that name. Modes are left out, because
- * only a mode that the file itself lists may turn on the thermostat of a new heater.
+ * Returns the current values, which fill in the fields that a file omits. They differ from the
+ * export in two ways:
+ * - They include the room names that only come from a Pi's configuration file, so these aren't
+ *   lost.
+ * - They lack the thermostats' modes (null deletes them), because only a mode that the imported
+ *   file itself lists may turn on a new heater.
  */
 function findKeptValues({ use }: FeatureContext, exported: Values): Values {
   const patches = use(roomsFeature)
@@ -208,7 +217,10 @@ function changedSettings(
 ): Change[] {
   const current = settingsDocument(context.replica, "administrator");
 
-  // The import removes everything that `before` has and the file lacks.
+  // We send the patch from `before` to the file, which deletes whatever only `before` has. So
+  // `before` holds just the values that the import may delete. When pruning, those are the file's
+  // sections. Otherwise, they are the rules that the file lists, each of which is replaced as a
+  // whole.
   const rules = pickSharedKeys(current.values.rules, settings.rules);
   let before = unlisted === "remove" ? pickSharedKeys(current.values, settings) : { rules };
   // The rules that protect the building, such as the frost alert, stay even if the file omits them.
@@ -298,8 +310,9 @@ function roomRemovals({ replica }: FeatureContext, listed: ReadonlySet<string>):
 }
 
 /**
- * Whether an export already shows the value of a change. The stored value can be different, because
- * an export also has placeholders, and the settings of sensors that a Pi detected itself.
+ * Whether a change only repeats a default, or what an export already shows. Comparing it with the
+ * stored value isn't enough, because an export also has placeholders for secrets, and the settings
+ * of sensors that a Pi detected itself.
  */
 function isAsExported({ key, value }: Change, current: Values, context: FeatureContext): boolean {
   if (isSameJson(value, findDefaults(context, key))) return true;
@@ -315,6 +328,9 @@ function isAsExported({ key, value }: Change, current: Values, context: FeatureC
   return isSameJson(value, isDevice ? toStoredSettings(exported as DeviceSettings) : exported);
 }
 
+/**
+ * Whether a change would have no effect, because its row's current value (`winner`) is the same.
+ */
 function isStored({ mesh, replica }: FeatureContext, { key, value }: Change): boolean {
   const winner = mesh.tables.lwwMapOf(key)?.winner(replica, key);
   // An automatically detected sensor has no row, so removing it requires a stored deletion.

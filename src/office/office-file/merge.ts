@@ -1,4 +1,5 @@
-// Treats an office file as a JSON Merge Patch (RFC 7396), exactly like the body of a PATCH request.
+// An office file describes an office's devices, rooms, rules and settings, and can be imported. It
+// is treated as a JSON Merge Patch (RFC 7396): omitted fields are kept, and null clears a field.
 
 import { isMapping, mappingOf, mergePatch, type Values, valueAt } from "#base/settings/values";
 
@@ -24,16 +25,16 @@ export function completeItems(file: Values, current: Values): Values {
 }
 
 /**
- * Applies a patch to one item. A null that clears nothing stays in the result, so that a misspelt
- * key is still reported.
+ * Applies a patch to one item. A null for a field that the item doesn't have, such as the typo
+ * `flor: null`, stays in the result, so that validation can report the unknown key.
  */
 function completeItem(current: unknown, patch: unknown): unknown {
   if (!isMapping(patch)) return patch;
 
-  const unused = Object.entries(patch).filter(
+  const unmatchedNulls = Object.entries(patch).filter(
     ([name, value]) => value === null && valueAt(current, [name]) === undefined,
   );
-  return { ...mappingOf(mergePatch(current, patch)), ...Object.fromEntries(unused) };
+  return { ...mappingOf(mergePatch(current, patch)), ...Object.fromEntries(unmatchedNulls) };
 }
 
 /** Returns the paths of the keys that a file sets to null. A whole section can't be cleared. */

@@ -1,4 +1,5 @@
-// Describes the changes of an import field by field, without revealing any secrets.
+// Describes, field by field, what importing an office file would change, without revealing any
+// secrets. An office file holds the office's settings, rooms and devices.
 
 import type { Change } from "#base/change";
 import { parseNodeId } from "#base/id";
@@ -25,9 +26,10 @@ export function previewChanges(
   const { mesh, replica } = context;
   return changes.flatMap(({ key, value }) => {
     const table = mesh.tables.lwwMapOf(key);
-    const keysInFile = findKeysInFile(key.split("/"));
-    if (table === undefined || keysInFile === undefined) return [];
+    const pathInFile = findKeysInFile(key.split("/"));
+    if (table === undefined || pathInFile === undefined) return [];
 
+    // This is the setting's path, or undefined if the change is to another table.
     const setting = settingsTable.keyOf(key);
     // Converts a stored row to the form that it has in a file.
     const toFileForm = (row: unknown) => {
@@ -44,6 +46,8 @@ export function previewChanges(
       return pi ? nodeName(replica, pi) : field;
     };
 
+    // Compare with the stored row. Some things, such as built-in rules, have defaults instead of a
+    // row.
     const before = toFileForm(table.winner(replica, key)?.value ?? findDefaults(context, key));
     const after = toFileForm(value);
     const fields = changedFields(before, after).map((path) => ({
@@ -51,6 +55,6 @@ export function previewChanges(
       before: toDisplayValue(valueAt(before, path)),
       after: toDisplayValue(valueAt(after, path)),
     }));
-    return { key: keysInFile.join("."), action: after === undefined ? "remove" : "set", fields };
+    return { key: pathInFile.join("."), action: after === undefined ? "remove" : "set", fields };
   });
 }

@@ -20,6 +20,7 @@ export function urgentlyChangedRooms(
 ): ReadonlySet<string> | "unknown" {
   const rooms = new Set<string>();
   for (const entry of entries) {
+    // `lists` names the dashboard's live lists that the entry affects. A "routine" change can wait.
     const { lists, urgency } = context.mesh.tables.changeOf([entry]);
     if (lists.size === 0 || urgency === "routine") continue;
 
@@ -34,6 +35,7 @@ function roomsOf({ replica }: FeatureContext, entry: Entry): readonly string[] {
   const devices = officeDevices(replica);
   const actuator = devices.get(actuatorTable.keyOf(entry.key) ?? "");
   if (actuator?.role === "actuator") {
+    // `for_rooms` lists the rooms that share a boiler or a pump.
     return [actuator.room ?? nodeRoom(replica, actuator.pi), ...(actuator.config.for_rooms ?? [])];
   }
 

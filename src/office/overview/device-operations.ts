@@ -1,5 +1,5 @@
-// The API operations that add, change and remove devices. They belong to `overview` because a
-// device can name a new room, which is then added too.
+// The API operations that add, change and remove devices. They belong to the `overview` feature,
+// which combines other features, because saving a device can also add its room.
 
 import * as v from "valibot";
 import { refusal } from "#base/problems/refusals";
@@ -129,14 +129,16 @@ async function saveDevice({ caller, context }: Call, id: string, given: Values) 
   if (RESERVED_DEVICE_IDS.includes(id)) {
     throw new Refused(422, refusal("device-id-reserved", { id }));
   }
+  // The API's field `node` is stored under the name `pi`, which clients must not set directly.
   if ("pi" in settings) {
     const detail = 'Use the field "node" instead of "pi".';
     throw new Refused(422, detail, [{ place: [deviceTable.name, id, "pi"], detail }]);
   }
 
-  // An unknown Pi is reported together with other invalid settings.
+  // If no Pi matches, keep the text, so that validation reports it along with any other mistakes.
   const wantedPi = settings.node ?? officeDevices(replica).get(id)?.pi ?? self;
   const node = findNode(String(wantedPi), use(nodesFeature))?.id ?? wantedPi;
+  // For a new room, this also returns the changes that add it.
   const place =
     typeof settings.room === "string" ? findOrAddRoom(settings.room, use(roomsFeature)) : undefined;
   const resolved = { ...settings, node, ...(place && { room: place.room }) } as DeviceSettings;

@@ -32,14 +32,18 @@ export const overviewFeature: Feature<Overview> = {
     ...nodeWriteOperations,
   ],
   live: [
-    // Compare views instead of documents, because an unchanged room keeps the same view object.
+    // Sends changed rooms to open dashboards. `read` returns internal views, which are quick to
+    // compare, because an unchanged room keeps the same object. A view is only converted into an
+    // API document when it is sent.
     liveList({
       name: "rooms",
       schema: roomSchema,
       read: ({ rooms }: Overview) => rooms.list(),
       keyOf: ({ room }) => room,
       documentOf: roomDocument,
+      // These fields change constantly, so they alone are no reason to send a room again.
       ignoredFields: ["ageMs", "movedMs", "passedMs", "likelihood"],
+      // A change such as a new CO₂ reading is delayed for dashboards that don't show the room.
       canWait: hasOnlySlowChanges,
     }),
   ],
@@ -47,6 +51,7 @@ export const overviewFeature: Feature<Overview> = {
     const { use, run } = context;
     const activities = () =>
       roomActivities(use(roomsFeature).list(), use(thermostatsFeature).all());
+    // Register a service that only provides metrics.
     run({ metrics: () => activityMetrics(activities()) });
 
     return { rooms: new RoomOverview(context) };

@@ -1,5 +1,6 @@
-// The API operation that renames or moves a Pi. It belongs to `overview` because the Pi can move to
-// a new room, which is then added too.
+// The API operation that renames or moves a Pi. Moving a Pi to an unknown room also adds that room.
+// The operation therefore needs both the `nodes` and the `rooms` feature, and lives in `overview`,
+// which combines features.
 
 import { mappingOf, mergePatch } from "#base/settings/values";
 import { type Operation, operation } from "#feature/operation";
@@ -27,13 +28,15 @@ export const nodeWriteOperations: readonly Operation[] = [
     },
     run: async ({ params, body, caller, context: { replica, use } }) => {
       const node = knownNode(params.node, use(nodesFeature));
-      const place = body.room ? findOrAddRoom(body.room, use(roomsFeature)) : undefined;
-      const patch = { ...body, ...(place && { room: place.room }) };
-      const value = mappingOf(mergePatch(piTable.get(replica, node.id), patch));
+      const destination = body.room ? findOrAddRoom(body.room, use(roomsFeature)) : undefined;
+      const patch = { ...body, ...(destination && { room: destination.room }) };
+      // `piTable` holds the name and room that override the Pi's own configuration.
+      const overrides = mappingOf(mergePatch(piTable.get(replica, node.id), patch));
 
-      await caller.change([...(place?.changes ?? []), piTable.change(node.id, value)]);
+      await caller.change([...(destination?.changes ?? []), piTable.change(node.id, overrides)]);
+      // The Pi may not have applied the change yet, so lay the new values over what it reports.
       const updated = knownNode(node.id, use(nodesFeature));
-      return { ...nodeDocument(updated), ...value } as ReturnType<typeof nodeDocument>;
+      return { ...nodeDocument(updated), ...overrides } as ReturnType<typeof nodeDocument>;
     },
   }),
 ];

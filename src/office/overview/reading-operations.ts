@@ -70,7 +70,8 @@ export const readingOperations: readonly Operation[] = [
         const address = addressOfReading(item, rooms, (sensor) => pushed.find(sensor));
         const device = pushSensorCalled(address.sensor, pushed, caller);
         checkPlace(devices.roomOf(device.id));
-        // A sensor may be the first thing in a new room, but a limited token must not create one.
+        // Naming an unknown room creates it. So check the name first, to keep a limited token from
+        // creating a room, and check again once the name has been resolved to a key.
         checkPlace(address.room);
 
         const room = address.room && knownOrNewRoom(address.room, rooms);
@@ -78,15 +79,18 @@ export const readingOperations: readonly Operation[] = [
         return { ...item, ...(room && { room }), sensor: device.id };
       });
 
+      // Start the sensors' drivers on this Pi, because a script can send its readings to any Pi.
       await pushed.open(readings.map(({ sensor }) => sensor));
       const recent = readings.filter((reading) => !isLate(reading));
+      // `correctLate` validates and calibrates readings, without changing the sensors' current
+      // values.
       const late = orRefuse(sensors.correctLate(readings.filter(isLate))).map((reading) => ({
         ...reading,
         atMs: nowMs - (reading.ageMs ?? 0),
       }));
 
-      // The late readings are saved between the checks and the use of the recent ones, so that a
-      // request is accepted either completely or not at all.
+      // `push` validates the recent readings, then calls `saveLate`, and only then applies them. If
+      // either of the first two steps fails, none of the request's readings are stored.
       const saveLate = () => {
         if (late.length > 0) context.use(historyFeature).imports.late.add(late);
       };
@@ -101,7 +105,7 @@ export const readingOperations: readonly Operation[] = [
 
 /** Returns the readings in one item of a request's body. */
 function parseBodyItem(written: v.InferOutput<typeof pushSchema>, nowMs: Millis) {
-  // Most scripts use the standard spellings, which need no further reading.
+  // Most scripts use the standard fields, which need no further parsing.
   const standard = v.safeParse(standardPush, written, { abortEarly: true });
   if (standard.success) return [standard.output];
 
@@ -111,6 +115,7 @@ function parseBodyItem(written: v.InferOutput<typeof pushSchema>, nowMs: Millis)
   const read = readLine(line ?? JSON.stringify(fields), options, nowMs);
   if (!read.ok) throw new Refused(400, read.error.message);
 
+  // A line's readings inherit the item's other fields, such as its room.
   const { kind: _kind, value: _value, ...commonFields } = fields;
   return read.value.map((item) => {
     const reading = line === undefined ? item : { ...item, ...commonFields };
@@ -127,6 +132,7 @@ function isLate({ ageMs = 0 }: { readonly ageMs?: Millis }): boolean {
 function pushSensorCalled(idOrName: string, pushed: PushedSensors, caller: Caller): Device {
   const found = pushed.find(idOrName);
   if (found !== undefined) return found;
+  // Don't reveal the other sensors to a caller who may only send readings.
   if (!meets(caller, "view")) {
     throw new Refused(
       404,

@@ -15,7 +15,7 @@ import { knownView } from "../rooms/room-of-request.ts";
 import { newRoomBody, roomDocument, roomSchema, roomSettingsBody } from "../rooms/schemas.ts";
 import type { RoomOverview } from "./rooms.ts";
 
-/** The example is the room that the example for adding a room has created. */
+/** "library" is the example in the API's documentation, where an earlier example adds that room. */
 const roomParams = v.object({
   room: described(textParameter("library", ROOM_NAME_PATTERN.source), "The key or name of a room."),
 });

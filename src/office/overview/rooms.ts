@@ -30,12 +30,12 @@ export class RoomOverview {
 
   constructor(private readonly context: FeatureContext) {}
 
-  /** See `Rooms.isDeleted`. */
+  /** Whether this is the exact key of a deleted room. */
   isDeleted(key: string): boolean {
     return this.context.use(roomsFeature).isDeleted(key);
   }
 
-  /** See `Rooms.known`. */
+  /** Returns only the keys, names and places of all rooms, which is cheaper than `list`. */
   known(): readonly KnownRoom[] {
     return this.context.use(roomsFeature).known();
   }
@@ -55,8 +55,8 @@ export class RoomOverview {
   }
 
   private complete(room: RoomView, facts: LaterRoomFacts): FullRoomView {
-    const known = this.completed.get(room);
-    if (known && hasFacts(known, facts)) return known;
+    const cached = this.completed.get(room);
+    if (cached && hasFacts(cached, facts)) return cached;
 
     // On Node.js 20, spreading both objects gives each room its own hidden class, which is slow.
     const view = Object.assign(facts, room);
@@ -77,7 +77,10 @@ function isSameFact(left: unknown, right: unknown): boolean {
   return left.length === right.length && left.every((item, index) => item === right[index]);
 }
 
-/** Whether a room only differs in slowly changing readings, such as CO₂, which aren't urgent. */
+/**
+ * Whether two versions of a room differ at most in the values of slowly changing readings, such as
+ * CO₂. Open dashboards don't need such a change urgently.
+ */
 export function hasOnlySlowChanges(
   before: FullRoomView,
   after: FullRoomView,

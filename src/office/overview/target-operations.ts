@@ -68,8 +68,9 @@ export const targetOperations: readonly Operation<{ rooms: RoomOverview }>[] = [
         : { room: knownRoom(roomName, rooms), changes: [] };
       const value = orRefuse(parseTarget(kind, body.value));
 
-      // Passing the author lets several presses of a dashboard button be undone together. Each
-      // command in a terminal is undone separately.
+      // Each change stores the value that Undo restores. If one author quickly steps from 20 °C to
+      // 21 and then 22, that value stays 20. Commands in a terminal ("root") pass no author, so
+      // each of them is undone separately.
       const author = caller.kind === "root" ? undefined : (await caller.author()).name;
       const undoValue = targets.valueForUndo(room, kind, author);
       const currentValue = targets.get(room, kind)?.value;
@@ -89,7 +90,8 @@ export const targetOperations: readonly Operation<{ rooms: RoomOverview }>[] = [
       const { targets } = context.use(roomsFeature);
       const room = knownRoom(roomName, rooms);
 
-      // Without an author, this is the target that someone has set, or null if there is none.
+      // With no author, `valueForUndo` simply returns the target that someone has set. If that is
+      // null, there is nothing to clear.
       const undoValue = targets.valueForUndo(room, kind, undefined);
 
       // Setting a target to null clears it.

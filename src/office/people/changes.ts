@@ -6,8 +6,10 @@ import { phoneTable } from "../network/tables.ts";
 import type { RegistrationDocument } from "./schemas.ts";
 
 /**
- * Returns the change that registers a host to a person, or unregisters it if `person` is omitted.
- * Another host that sends the same `code` may register under the same name.
+ * Returns the change that registers a host, such as a phone, to a person. Without `person`, it
+ * unregisters the host. Nothing is stored until the caller applies the change.
+ *
+ * `code` is a secret number with which the person can register further hosts under the same name.
  */
 export function phoneChange(mac: string, person?: string, code?: string): Change {
   const value = person === undefined ? undefined : { person: person.normalize("NFC").trim(), code };

@@ -20,6 +20,7 @@ const MAX_AGE_S = (400 * DAY_MS) / SECOND_MS;
 const cookieSchema = v.object({
   person: personName,
   mac: v.string(),
+  /** The eight digits that let someone register another device under this person's name. */
   code: phoneCode,
   /** The result of `findOtherAddresses`, separated by spaces. */
   others: v.exactOptional(v.string()),
@@ -33,15 +34,18 @@ export function cookieFor(registration: PhoneCookie): string {
 }
 
 /**
- * Returns the registration in a `Cookie` header, if that person is still registered. The code isn't
- * verified here, because wrong guesses only count against a visitor's limit when they register.
+ * Returns the registration in a `Cookie` header, if that person is still registered. The code is
+ * only verified later, when the visitor registers. Checking it here would allow guesses that don't
+ * count against their rate limit.
  */
 export function formerRegistration(replica: Replica, header: unknown): CallerDocument["former"] {
   const cookie = parseCookie(header);
   if (cookie === undefined) return undefined;
   const { person, mac, code } = cookie;
 
-  // The person may have been renamed since, or another browser may have moved the registration.
+  // Suppose that the cookie says "Ana". If its MAC address is still hers, return both. If the
+  // address has another owner and nobody is called Ana any more, she was renamed, so return the new
+  // name. Otherwise, she no longer has that address, and only her name is returned.
   const owner = ownersByMac(replica).get(mac);
   const [phoneWithSameName] = phonesOf(replica, person);
   if (owner !== undefined && (phoneWithSameName === undefined || isSamePerson(owner, person))) {

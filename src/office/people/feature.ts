@@ -30,6 +30,7 @@ export const peopleFeature: Feature<People> = {
       schema: schemas.personSchema,
       read: (people: People) => people.list(),
       keyOf: ({ person }) => person,
+      // The office can hide this list, and only administrators see all of a person's times.
       isFor: seesPeople,
       documentOf: (person, reader) => personFor(reader, person),
     }),
@@ -38,6 +39,8 @@ export const peopleFeature: Feature<People> = {
   checkChanges: (changes, people, requester) => people.check(changes, requester),
   create(context) {
     const { run, use } = context;
+    // `run` registers a service. This one stores requests to register a host under an existing
+    // name, which an administrator has to approve.
     const requests = run(new NameRequests(context));
     const people = new People(context, use(networkFeature), use(roomsFeature), requests);
     run({ metrics: (_scope, reader) => (seesPeople(reader) ? peopleMetrics(people) : []) });

@@ -1,5 +1,10 @@
 // The API operations that list people, and that let them register and remove their phones and
-// laptops. Visitors have no account, so they are identified by the host that sends the request.
+// laptops. In the code, "phone" stands for any such personal device.
+//
+// Visitors have no account, so they are identified by the host that sends the request. A
+// registration can have a `code`, with which its owner registers further devices under the same
+// name. A cookie remembers the registration, so that a phone is still recognised after its MAC
+// address changes. `phoneChange(mac)` without a name unregisters a device.
 
 import * as v from "valibot";
 import { isPrivateMac } from "#base/mac";
@@ -52,15 +57,18 @@ export const peopleOperations: readonly Operation<People>[] = [
     run: ({ query, caller, context }, people) => {
       checkSeesPeople(caller);
 
+      // `personFor` removes the times that this caller may not see.
       const everyone = people.list().map((listed) => personFor(audienceOf(caller), listed));
       if (query.building === undefined || (query.room ?? query.floor) !== undefined) {
         return placeFilter.apply(everyone, query, context);
       }
 
-      // A person's building is often known even though their room isn't.
+      // The query only names a building. We can't filter by that building's rooms, because a
+      // person's building is often known even though their room isn't.
       const rooms = people.rooms.known();
       const wanted = findBuilding(query.building, rooms);
-      // If the office has only one building, people's documents don't name it.
+      // If the office has only one building, people's documents don't name it, so everyone who
+      // isn't known to be away counts.
       if (rooms.every(({ building }) => building === wanted)) {
         return everyone.filter((listed) => listed.in !== false);
       }
@@ -171,6 +179,7 @@ export const peopleOperations: readonly Operation<People>[] = [
     returns: callerSchema,
     answers: OWN_HOST_ANSWERS,
     run: async ({ caller, context: { replica } }, people) => {
+      // An address is "covered" if a Pi or a reporting router can see the hosts in its network.
       if (caller.ip !== undefined && !(await people.isCovered(caller.ip))) {
         throw new Refused(422, refusal("phone-without-pi"));
       }
@@ -178,6 +187,7 @@ export const peopleOperations: readonly Operation<People>[] = [
       const { mac, ip, owner } = await requireCallingHost(caller, people);
       const host = { mac, ip, private_address: isPrivateMac(mac) };
       if (owner === undefined) {
+        // The cookie may show that this phone was registered under an earlier MAC address.
         const former = formerRegistration(replica, caller.cookie);
         return { ...host, ...(former && { former }) };
       }
@@ -185,6 +195,7 @@ export const peopleOperations: readonly Operation<People>[] = [
       const code = phoneTable.get(replica, mac)?.code;
       if (code === undefined) return { ...host, person: owner };
 
+      // A phone has a different MAC address on each Wi-Fi network, and only its cookie links them.
       const others = findOtherAddresses(replica, mac, caller.cookie);
       const document: CallerDocument = {
         ...host,
@@ -261,6 +272,7 @@ async function requireCallingHost(caller: Caller, people: People): Promise<Calli
     throw new Refused(409, refusal("mac-shared"));
   if (host !== undefined) return host;
 
+  // The caller couldn't be identified. The rest of this function chooses the most helpful error.
   if (caller.from === "maybe-proxy") {
     throw new Refused(404, refusal("phone-behind-proxy"));
   }
@@ -268,6 +280,7 @@ async function requireCallingHost(caller: Caller, people: People): Promise<Calli
     throw new Refused(404, refusal("phone-is-pi"));
   }
 
+  // The MAC-to-IP map may know the address, but that isn't enough in another subnet than this Pi's.
   const isFar = caller.from === "office" && !(await people.network.isNear(caller.ip));
   if (isFar && people.caller(caller.ip) !== undefined)
     throw new Refused(403, refusal("phone-too-far"));

@@ -22,7 +22,10 @@ import { personDocuments } from "./presence.ts";
 import type { NameRequests } from "./requests.ts";
 import type { PersonDocument } from "./schemas.ts";
 
-/** A host that registers from another subnet has this long to fetch its cookie. */
+/**
+ * A host in another subnet is recognised without a cookie for this long after it last had no owner.
+ * That gives it time to register and to fetch its cookie. See `identifyRemoteHost`.
+ */
 const NEWCOMER_MS = 2 * MINUTE_MS;
 const NEWCOMERS_MAX = 256;
 
@@ -37,7 +40,10 @@ export class People {
     readonly requests: NameRequests,
   ) {}
 
-  /** Returns all registered people, sorted by name. Apply `personFor` before showing them. */
+  /**
+   * Returns all registered people, sorted by name. Before showing them, apply `personFor` to remove
+   * the times that the reader may not see.
+   */
   list(): readonly PersonDocument[] {
     const owners = ownersByMac(this.context.replica);
     if (owners.size === 0) return [];
@@ -52,8 +58,11 @@ export class People {
   check(changes: readonly Change[], requester: Requester): void {
     const { replica } = this.context;
     checkPhones(replica, changes, requester);
+    // A host can't both have an owner and be watched, because its alerts would reveal when that
+    // person comes and goes.
     checkWatches(replica, changes);
 
+    // A MAC address that several hosts share, as behind a Wi-Fi repeater, can't identify a person.
     for (const { key: mac, value } of phoneTable.writtenBy(changes)) {
       const isNew = value !== undefined && !ownersByMac(replica).has(mac);
       if (isNew && this.network.isShared(mac)) throw new Refused(409, refusal("mac-shared"));
@@ -68,7 +77,10 @@ export class People {
     return found.length === 1 ? this.callerAt(ip, found[0]?.mac) : undefined;
   }
 
-  /** Whether a Pi or a working reporter can see the hosts in the network of an address. */
+  /**
+   * Whether a Pi, or a router that reports its hosts to the Pis, can see the hosts in the network
+   * of an address.
+   */
   async isCovered(ip: string): Promise<boolean> {
     // Reports don't name their subnets, so this assumes the usual size.
     const subnet = `${ip}/${isIpv4(ip) ? 24 : 64}`;
@@ -107,6 +119,7 @@ export class People {
     if (host === undefined) return undefined;
 
     const nowMs = clock.monotonicMs();
+    // A host without an owner is recorded as a newcomer now, so it always passes the next check.
     if (host.owner === undefined) setNewest(this.newcomers, host.mac, nowMs, NEWCOMERS_MAX);
     if (nowMs - (this.newcomers.get(host.mac) ?? -Infinity) <= NEWCOMER_MS) return host;
 

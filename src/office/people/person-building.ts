@@ -34,6 +34,8 @@ export function withBuildings(
   return people.map((person) => {
     if (person.in === false) return person;
 
+    // Only use the hosts that gave the person their state. Skip shared MAC addresses, such as a
+    // Wi-Fi repeater's. The remaining hosts must all be in the same building.
     const state = person.in ? "here" : "unknown";
     const ownedHosts = person.hosts.flatMap(({ mac }) => hostsByMac.get(mac) ?? []);
     const relevantHosts = ownedHosts.filter((host) => host.state === state && !host.isShared);
@@ -42,7 +44,11 @@ export function withBuildings(
   });
 }
 
-/** Returns the Pis in a host's network. The router tells apart sites that use the same range. */
+/**
+ * Returns the Pis in a host's network. Two buildings can both use a range such as 192.168.1.0/24,
+ * so a Pi must also have the same router as a Pi that saw the host, unless its router is unknown. A
+ * Pi with the role "left" no longer has an address in the subnet.
+ */
 function findPisInNetwork({ subnet = "", seenBy }: HostView, replica: Replica): readonly NodeId[] {
   const members = membersBySubnet(replica).get(subnet) ?? [];
   const observers = members.filter(({ pi }) => seenBy.includes(pi));

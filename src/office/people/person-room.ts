@@ -32,6 +32,8 @@ export function withRooms(
   const here = new Map(
     hosts.filter(({ state }) => state === "here").map((host) => [host.mac, host]),
   );
+  // Each Pi publishes a row for each of its subnets. The row's `origin` is the Pi, and its `key` is
+  // the subnet, such as "10.0.0.0/24". The role "left" means that the Pi is no longer in it.
   const rows = subnetTable.rows(replica).filter(({ value }) => value.role !== "left");
   const subnetsByNode = new Map(
     [...groupBy(rows, ({ origin }) => origin)].map(([pi, piRows]) => [
@@ -42,7 +44,8 @@ export function withRooms(
 
   return people.map((view) => {
     const presentHosts = view.hosts.flatMap(({ mac }) => here.get(mac) ?? []);
-    // Add the subnet's own address, because an IPv6 address doesn't reveal the IPv4 subnet.
+    // Treat the address of the host's subnet (10.0.0.0) as one of its IPs. A host with only IPv6
+    // addresses can then still be matched with the Pis in that IPv4 subnet.
     const observations = presentHosts.flatMap(({ seenBy, ips, subnet = "" }) =>
       seenBy.map((observer) => ({ observer, ips: [...ips, subnet.split("/")[0] ?? ""] })),
     );
@@ -52,8 +55,10 @@ export function withRooms(
 }
 
 /**
- * Returns a person's room if all nodes that see their hosts are in that room, and there are running
- * nodes in other rooms, none of which could see those hosts. Otherwise returns undefined.
+ * Returns a person's room, or undefined unless all of these hold:
+ * - All nodes that see the person's hosts are in the same room.
+ * - At least one node is running in another room.
+ * - No running node in another room shares a network with those hosts.
  *
  * `subnetsByNode` has the subnets that each node reports. If a node reports none, its network is
  * guessed from its addresses.

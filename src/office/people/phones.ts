@@ -24,7 +24,8 @@ export function phonesOf(replica: Replica, person: string) {
 /**
  * Throws `Refused` if the requester changes someone else's host, or takes someone else's name. A
  * registered host acts for its owner, so it may rename them and remove their other hosts. Adding a
- * host to an existing name requires that person's code, or an administrator.
+ * host to an existing name requires an administrator, or the eight-digit code that is stored with
+ * one of that person's hosts.
  */
 export function checkPhones(
   replica: Replica,
@@ -48,6 +49,8 @@ export function checkPhones(
     const phonesWithName = phonesOf(replica, person);
     if (phonesWithName.length === 0) continue;
 
+    // A registered host can't be moved to a name that is in use, as in renaming Ana to an existing
+    // Bea.
     if (owner !== undefined) {
       throw new Refused(409, refusal("person-name-taken", { name: person }));
     }
@@ -59,8 +62,8 @@ export function checkPhones(
 }
 
 /**
- * Throws `Refused` if a host would both have an owner and be watched. Its alerts would tell
- * everyone when that person comes and goes.
+ * Throws `Refused` if a host would both have an owner and be watched. A watched host raises an
+ * alert when it leaves the network, which would tell everyone when its owner comes and goes.
  */
 export function checkWatches(replica: Replica, changes: readonly Change[]): void {
   const phones = phoneTable.writtenBy(changes);

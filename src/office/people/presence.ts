@@ -1,5 +1,8 @@
 // Decides who is in, and since when, from the states of their registered phones and laptops. Hosts
 // with a shared MAC address never show that someone is in, because they could belong to anyone.
+//
+// A host's `stay` is its latest visit, from its arrival (`sinceWallMs`) until it was last seen
+// (`seenWallMs`). Its `reason` is only set if its state is unknown, and says why.
 
 import { groupBy } from "#base/group-by";
 import type { Millis } from "#base/time/time";
@@ -61,8 +64,8 @@ function decidePresence(
     return reason === undefined ? { in: false, since } : { in: null, reason, since };
   }
 
-  // Merge overlapping visits of a person's hosts, so that switching from a phone to a laptop
-  // doesn't reset the arrival time.
+  // Merge the stays of a person's hosts if they overlap or are at most `awayAfterMs` apart, so that
+  // switching from a phone to a laptop doesn't reset the arrival time.
   let sinceWallMs = Math.min(...here.map((stay) => stay.sinceWallMs));
   for (const stay of stays) {
     if (sinceWallMs - stay.seenWallMs > awayAfterMs) continue;

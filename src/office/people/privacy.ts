@@ -10,5 +10,6 @@ export function personFor(reader: Audience, person: PersonDocument): PersonDocum
   const hosts = person.hosts.map((device) =>
     device.state === "here" ? device : { ...device, last_seen: null },
   );
+  // For a person who isn't in, `since` would reveal when they left.
   return { ...person, since: person.in ? person.since : null, hosts };
 }

@@ -1,5 +1,6 @@
-// Lets someone who doesn't have their code ask an administrator to register a host under their
-// existing name.
+// Stores requests to register another phone or laptop under a name that is already taken. People
+// normally prove that the name is theirs with a code from their registered phone. Without that
+// code, they make a request, which an administrator has to approve.
 
 import { refusal } from "#base/problems/refusals";
 import type { Service } from "#base/service";
@@ -37,10 +38,14 @@ export class NameRequests implements Service {
       throw new Refused(429, refusal("too-many-requests"));
     }
 
+    // The request identifies the person by the MAC address of a phone that they have registered.
     orRefuse(requestTable.set(context, mac, { sameOwnerAs: registered.key }));
     this.deleteOld();
   }
 
+  /**
+   * Deletes this Pi's granted, surplus and expired requests. `heardMs` is when a row was stored.
+   */
   private deleteOld(): void {
     const { context } = this;
     const nowMs = context.clock.monotonicMs();

@@ -9,6 +9,7 @@ export const personBody = v.pipe(
   v.examples([{ name: "Ana Silva" }]),
 );
 
+// These fields mean the same as for any host. `reason` says why no Pi can tell whether it is here.
 const { reason, state, last_seen, shared, reported_by } = hostSchema.entries;
 
 export const personSchema = v.object({
@@ -43,10 +44,13 @@ export const personSchema = v.object({
 });
 export type PersonDocument = v.InferOutput<typeof personSchema>;
 
-/** A registered host with its code. */
+/** A registered host. Its owner can use the code to register more hosts under the same name. */
 export const registrationSchema = v.object({ mac: v.string(), code: v.exactOptional(phoneCode) });
 export type RegistrationDocument = v.InferOutput<typeof registrationSchema>;
 
+/**
+ * Asks an administrator to register a host under an existing name, for someone without the code.
+ */
 export const requestBody = v.pipe(
   v.strictObject({ person: personName }),
   v.examples([{ person: "Ana" }]),

@@ -1,9 +1,8 @@
-// Privacy: removes names and addresses from the documents that readers without an account get.
+// Removes names and addresses from the API documents that are sent to anyone but an administrator.
 //
-// The lists of people and hosts protect themselves. This feature covers the places where other
-// documents mention a person or a host, such as the author of a target or the address in an alert.
-//
-// It has no table, so nothing is lost when a Pi dies.
+// The lists of people and hosts have their own access checks. This feature covers the places where
+// other documents mention a person or a host, such as the author of a target or the address in an
+// alert. It stores no data of its own.
 
 import type { Feature, FeatureContext } from "#feature/feature";
 import { ofTables } from "#mesh/tables/cached";
@@ -11,6 +10,7 @@ import { administratorTable } from "../access/tables.ts";
 import { personKey } from "../network/shared/person-name.ts";
 import { hideAdministrators, hidePeopleAndHosts } from "./redaction.ts";
 
+/** Returns the administrators' normalised names. The result is cached until their table changes. */
 const signInNames = ofTables(
   [administratorTable],
   (replica) => new Set(administratorTable.rows(replica).map(({ value }) => personKey(value.name))),
@@ -20,6 +20,8 @@ export const privacyFeature: Feature<Pick<FeatureContext, "replica">> = {
   redact(document, reader, { replica }) {
     if (reader === "administrators") return document;
 
+    // Administrators' names are always hidden, because a name is half of what it takes to sign in.
+    // If the office also hides people and hosts, the reader is "restricted" instead of "users".
     const shown = hideAdministrators(document, (name) => signInNames(replica).has(personKey(name)));
     return reader === "users" ? shown : hidePeopleAndHosts(shown);
   },

@@ -38,8 +38,9 @@ function renameAuthor(fields: Fields, rename: (name: string) => string): Fields 
     if (typeof name === "string" && name !== "") redacted = { ...redacted, [field]: rename(name) };
   }
 
-  // The sentence in `because` names the author of a manual override. Build it again from `reason`,
-  // which has already been redacted.
+  // The sentence in `because`, such as "Ana switched it on.", names the author of a manual
+  // override. Build it again from `reason`, which is already redacted because `mapObjects` visits
+  // inner objects first.
   if (fields.because === undefined || Object(fields.reason).type !== "manual") return redacted;
 
   const { reason, desired, state } = fields;
@@ -50,11 +51,13 @@ function renameAuthor(fields: Fields, rename: (name: string) => string): Fields 
 
 /** Recognises the kind of an object by its fields, and removes its private details. */
 function hideDetails(fields: Fields): Fields {
+  // `phone_of` names the owner of the phone from which a visitor made a change.
   if ("phone_of" in fields) return omit(fields, "phone_of");
 
   const isBooking = "title" in fields && "from" in fields;
   if (isBooking) return omit(fields, "title");
 
+  // An exclusion marks a sensor's readings as wrong, and its note is free text.
   const isExclusion = "note" in fields && "device" in fields;
   if (isExclusion) return { ...fields, note: null };
   if (typeof fields.problem === "string") {
@@ -81,7 +84,8 @@ function hideFigures({ diagnosis: _, ...alert }: Problem): Fields {
     figures[name] = hidden.text;
   }
 
-  // This text remains if the alert's type is only known to a newer Pi.
+  // `problemSentence` falls back to `text` if the alert's type is only known to a newer Pi. Replace
+  // the original text first, so that it can't leak that way.
   const redacted = {
     ...alert,
     figures,

@@ -26,7 +26,7 @@ import type { ActivityDocument } from "./schemas.ts";
 import { OFFICE, type Terms } from "./setting-history.ts";
 import { ACTIVITY_DAYS_MAX } from "./shared/period.ts";
 
-/** By default, minutes are stored for this long. Older days come from the report's summaries. */
+/** Per-minute readings are kept this long by default. Older days come from daily summaries. */
 const MINUTES_KEPT_MS = 30 * DAY_MS;
 const READ_KINDS: readonly Kind[] = ["setpoint", "heating", "cooling", "motion", "count"];
 
@@ -85,6 +85,7 @@ const NO_ACTIVITY = { flags: [], targets: [] };
 async function readMinutes({ context, terms, cache }: Sources, room: string, [fromMs, toMs]: Span) {
   const history = context.use(historyFeature);
   const { days, imports } = history;
+  // Read the Pis' own history, and fill its gaps with readings that were imported from files.
   const charts: DaySources["charts"] = {
     excluded: days.charts.excluded,
     steps: async (query, rule) =>
@@ -95,6 +96,8 @@ async function readMinutes({ context, terms, cache }: Sources, room: string, [fr
     (name) => name.room === room,
   );
   const recorded = READ_KINDS.filter((kind) => series.some((name) => name.kind === kind));
+  // Fetch any readings that this Pi lacks from the other Pis. Start `BEFORE_MS` earlier, because
+  // people who arrived then may still be in the room.
   const axis = { fromMs: fromMs - BEFORE_MS, toMs, stepMs: MINUTE_MS };
   await Promise.all(recorded.map((kind) => history.fetchMissing({ ...axis, room, kind })));
 
@@ -103,6 +106,7 @@ async function readMinutes({ context, terms, cache }: Sources, room: string, [fr
   for (let dayMs = Math.floor(fromMs / DAY_MS) * DAY_MS; dayMs < toMs; dayMs += DAY_MS) {
     await cache.giveWay();
     const span = [Math.max(fromMs, dayMs), Math.min(toMs, dayMs + DAY_MS)] as const;
+    // Use the time zone that the office had at the end of that day.
     const { zone } = terms.before("week", OFFICE, span[1]);
     const day = { room, series, span, zone, terms: termsOfDay(terms, room, span) };
     const { runs, setpoints } = await roomActivity({ ...day, charts });
@@ -123,7 +127,10 @@ async function readMinutes({ context, terms, cache }: Sources, room: string, [fr
   return { flags, targets };
 }
 
-/** Converts runs, whose minutes count from `startMs`, to stretches that are clipped to a span. */
+/**
+ * Converts runs to stretches that are clipped to a span. Each run is a pair of its end, in minutes
+ * after `startMs`, and its flags.
+ */
 function stretchesOf(runs: RoomDay["runs"], startMs: Millis, [fromMs, toMs]: Span) {
   return runs
     .map(([end, flags], index): Stretch<number> => {

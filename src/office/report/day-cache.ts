@@ -42,6 +42,7 @@ const DAY_MINUTES = 1_440;
 const QUALITY_MAX = 3;
 const FLAGS_MAX = 0xffff;
 const savedRoom = v.object({
+  /** Consecutive minutes in which the room's state was the same. See `RoomDay`. */
   runs: v.custom<RoomDay["runs"]>(areRuns),
   /** The watt-hours in each quarter of an hour. */
   wh: v.array(v.pipe(v.number(), v.minValue(0), v.maxValue(1e9))),
@@ -104,23 +105,25 @@ export class DayCache {
     const { days } = this.context.use(historyFeature);
     let saved = parseSavedDay(days.saved(dayMs), untilMs);
     let qualities = new Map(saved?.qualities) as Map<NodeId, number>;
-    const published = days.published(dayMs);
+    const offeredQualities = days.published(dayMs);
+    // If the span ends before midnight, first fetch any recent readings that this Pi has missed.
     if (saved === undefined && untilMs < dayMs + DAY_MS) await days.fetchOpenHours();
 
     // Fetch the history of each Pi that offers a better quality than the saved day is based on.
-    const improved = new Set<NodeId>();
-    for (const [pi, offered] of published) {
+    const improvedPis = new Set<NodeId>();
+    for (const [pi, offered] of offeredQualities) {
       const known = qualities.get(pi) ?? 0;
-      // Hours are published for ten days at once, even if the Pi was off on this particular day.
+      // Don't reopen a settled day for hourly means. A Pi offers those for ten days at once, even
+      // if it was off on this particular day.
       if (offered <= known || (saved?.isSettled && offered === ONLY_HOURS)) continue;
       await this.giveWay();
       const quality = await days.fetchDay(pi, dayMs);
-      if (quality > known) improved.add(pi);
+      if (quality > known) improvedPis.add(pi);
       qualities.set(pi, Math.max(known, quality));
     }
 
     // If only hourly means are left, another Pi may have summarised the day from its minutes.
-    const hasMinutes = [...published].every(
+    const hasMinutes = [...offeredQualities].every(
       ([pi, offered]) => offered === 0 || (qualities.get(pi) ?? 0) > ONLY_HOURS,
     );
     let isSettled = saved?.isSettled === true || hasMinutes;
@@ -134,18 +137,19 @@ export class DayCache {
         saved = { ...best, isSettled: true };
         days.save(dayMs, JSON.stringify(saved));
         qualities = new Map(best.qualities) as Map<NodeId, number>;
-        improved.clear();
+        improvedPis.clear();
         isFromPeer = true;
       }
       isSettled = isFromPeer || best?.isSettled === true;
     }
 
-    // Compute all rooms of a new day, or else only those whose inputs have changed.
+    // Compute all rooms of a new day, or else only those whose inputs have changed. `rooms` is
+    // saved. `corrected` is only returned, and holds old summaries with changed exclusions applied.
     const rooms = new Map<string, SavedRoom>(saved?.rooms);
     const corrected = new Map<string, RoomDay>();
     const series = [...groupBy(days.series(), ({ room }) => room)];
     const { zone } = this.terms.before("week", OFFICE, dayMs + DAY_MS);
-    let hasChanged = improved.size > 0 || isSettled !== saved?.isSettled;
+    let hasChanged = improvedPis.size > 0 || isSettled !== saved?.isSettled;
     for (const [index, [room, roomSeries]] of series.entries()) {
       const pis = [...new Set(roomSeries.map(({ origin }) => origin))];
       const terms = termsOfDay(this.terms, room, span);
@@ -154,18 +158,18 @@ export class DayCache {
       const sources = { charts: days.charts, room, series: roomSeries, terms, span, zone };
 
       if (saved !== undefined) {
-        const known = rooms.get(room);
-        const changed = changedExclusions(known?.excluded ?? excluded, excluded);
+        const savedRoomDay = rooms.get(room);
+        const changed = changedExclusions(savedRoomDay?.excluded ?? excluded, excluded);
         // A change of the settings can arrive late, from the other side of a network partition.
-        const hasOtherSettings = !isFromPeer && (known?.terms ?? hash) !== hash;
-        if (!hasOtherSettings && changed.length === 0 && !pis.some((pi) => improved.has(pi)))
+        const hasOtherSettings = !isFromPeer && (savedRoomDay?.terms ?? hash) !== hash;
+        if (!hasOtherSettings && changed.length === 0 && !pis.some((pi) => improvedPis.has(pi)))
           continue;
 
         // If the minutes are gone, keep the saved summary, and only apply the changed exclusions.
         if (!(await this.fetchAgain(pis, dayMs, qualities))) {
-          if (known === undefined || changed.length === 0) continue;
+          if (savedRoomDay === undefined || changed.length === 0) continue;
           await this.giveWay();
-          corrected.set(room, correctDay(known, await roomDay(sources), changed, dayMs));
+          corrected.set(room, correctDay(savedRoomDay, await roomDay(sources), changed, dayMs));
           continue;
         }
       }
@@ -199,6 +203,8 @@ export class DayCache {
     const { charts } = this.context.use(historyFeature).imports;
     const filled: [string, FilledRoom][] = [];
     for (const [room, series] of groupBy(charts.listSeries(), ({ room }) => room)) {
+      // Imported readings are stored in blocks that never change, so the blocks' names can stand
+      // for their content in the hash.
       const blocks = series.flatMap((name) =>
         charts.nameBlocks(name, [span[0] - BEFORE_MS, span[1]]),
       );

@@ -1,5 +1,9 @@
-// Applies exclusions of wrong readings to days that have already been summarised for reports.
-// `room-day.ts` explains the flags and runs.
+// Applies exclusions to days that have already been summarised for reports. An exclusion is a range
+// of readings that an administrator has marked as wrong.
+//
+// A summary (`RoomDay`) has bit flags for each minute. The `KNOWN` flags say which data was
+// available, and the `WAS` flags describe the room, for example as too warm. Consecutive minutes
+// with the same flags are stored as one "run", `[endMinute, flags]`.
 
 import * as v from "valibot";
 import type { Kind } from "#base/readings/kind";
@@ -27,7 +31,10 @@ export const FLAGS_BY_KIND: ReadonlyMap<string, number> = new Map<Kind, number>(
 ]);
 const DAY_MINUTES = DAY_MS / MINUTE_MS;
 
-/** Returns the exclusions that can affect one day of a room with these series. */
+/**
+ * Returns the exclusions that can affect one day of a room with these series. This includes the
+ * last `BEFORE_MS` of the previous day, because people who came then may still be in the room.
+ */
 export function exclusionsOfDay(
   charts: Pick<Charts, "excluded">,
   series: readonly SeriesName[],
@@ -54,9 +61,10 @@ export function changedExclusions(
 }
 
 /**
- * Corrects a saved day whose minutes are no longer stored. `coarse` is the same day, computed from
- * hourly means with the current exclusions. It is less precise, and says nothing about occupancy,
- * so it only replaces the kinds and hours whose exclusions have changed.
+ * Corrects a saved summary after the history has deleted that day's per-minute readings. `coarse`
+ * is the same day, computed from hourly means with the current exclusions. It is less precise, and
+ * says nothing about occupancy, so it only replaces the kinds and hours whose exclusions have
+ * changed.
  */
 export function correctDay(
   saved: RoomDay,
@@ -87,8 +95,8 @@ export function correctDay(
     return (isReplaced ? coarse : saved).wh[quarter] ?? 0;
   });
 
-  const hasTemperature = replaced.some((mask) => (mask & KNOWN.temperature) !== 0);
-  const { temperatures } = hasTemperature ? coarse : saved;
+  const replacesTemperature = replaced.some((mask) => (mask & KNOWN.temperature) !== 0);
+  const { temperatures } = replacesTemperature ? coarse : saved;
   return { runs: runsOf(flags), wh, temperatures };
 }
 

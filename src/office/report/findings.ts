@@ -7,7 +7,10 @@ import type { ReportDocument, ReportFinding } from "./schemas.ts";
 import type { FindingType } from "./shared/findings.ts";
 import { EMPTY, type Tally } from "./tally.ts";
 
-/** A room's figures, with the minutes from which they were computed. */
+/**
+ * A room's figures. `data` is the share of the period that has readings, and `use` is the share of
+ * working hours in which the room was in use. `tally` counts the room's minutes by bit flags.
+ */
 export type TalliedRow = ReportDocument["rooms"][number] & { readonly tally: Tally };
 
 interface FindingRule {
@@ -34,7 +37,10 @@ const hoursRule = (field: keyof TalliedRow & `${string}_h`, weight: number): Fin
   weight: (_, hours) => weight * hours,
 });
 
-/** Creates a rule for rooms that had these flags for an hour, and a use of at most `useMax`. */
+/**
+ * Creates a rule for rooms that had all of these flags at once for an hour or more in total, and a
+ * use of at most `useMax`.
+ */
 const wasteRule = (flags: number, weight: number, useMax = 1): FindingRule => ({
   unit: "h",
   value: ({ tally, use }) =>
@@ -52,6 +58,8 @@ const RULES: Readonly<Record<FindingType, FindingRule>> = {
   "bad-air": hoursRule("bad_air_h", 2),
   "too-warm": hoursRule("too_warm_h", 1),
   "too-cold": hoursRule("too_cold_h", 1),
+  // `closed` means empty outside working hours. `unused` means empty during working hours, while
+  // neither booked nor in standby.
   "heated-empty": wasteRule(WAS.heating | EMPTY.closed, 0.5),
   "cooled-empty": wasteRule(WAS.cooling | EMPTY.closed, 0.5),
   "heated-unused": wasteRule(WAS.heating | EMPTY.unused, 0.25, STANDBY_USE_MAX),

@@ -1,5 +1,10 @@
-// Adds imported readings to a day that was summed up from measurements. The measured day is saved
-// unchanged, because its minutes may be gone by the time that someone undoes the import.
+// Fills the gaps in a room's daily summary with imported readings. The summary of the measured
+// readings is never modified, because the history behind it may have expired by the time that
+// someone undoes the import.
+//
+// A summary has bit flags for each minute, which say what was known and true then. They are stored
+// run-length encoded in `runs`: `flagsOf` decodes them, and `runsOf` encodes them. `wh` holds the
+// watt-hours of each quarter of an hour.
 
 import { FLAGS_BY_KIND, flagsOf } from "./excluded-day.ts";
 import { type DaySources, KNOWN, type RoomDay, roomDay, runsOf } from "./room-day.ts";

@@ -1,4 +1,5 @@
 // The API operations that return reports as JSON or CSV, and the past activity of rooms for charts.
+// They can need a lot of memory, so `isCostly` limits how many of them run at the same time.
 
 import { stringify } from "csv-stringify/sync";
 import * as v from "valibot";
@@ -83,6 +84,7 @@ export const reportOperations: readonly Operation<Reports>[] = [
       ...PLACE_ANSWERS,
     },
     run: async ({ query: { temperature_unit, ...reportQuery }, caller, context }, reports) => {
+      // `soFar` only waits briefly, and returns the progress if the report isn't ready by then.
       if (!wantsCsv(caller)) return reports.soFar(reportQuery);
 
       const { degrees } = csvFormat(context, temperature_unit);

@@ -1,8 +1,10 @@
 // Computes one report in the background. It reads the summary of each UTC day from `DayCache`,
 // splits it at the office's local midnight, and adds up the minutes in a `Tally` for each room and
-// each date. Every day is judged by the settings that applied at the time.
+// each date.
 //
-// `terms` looks up those past settings. The `KNOWN` flags of a minute say what was measured in it.
+// Every day is judged by the settings that applied at the time. `terms.before(name, room, time)`
+// looks up such a setting. Each minute has bit flags, and the `KNOWN` flags say what was measured
+// in it.
 
 import { groupBy } from "#base/group-by";
 import { refusal } from "#base/problems/refusals";
@@ -69,7 +71,7 @@ export class ReportJob {
   /** The report. Until `done` resolves, it only has the period and the progress. */
   document: ReportDocument;
   readonly done: Promise<void>;
-  /** When the job ended, on the monotonic clock. */
+  /** When the job ended, on the monotonic clock. This is Infinity while it is running. */
   endedMs: Millis = Infinity;
   private waitingCallers = 0;
   private isCancelled = false;
@@ -144,7 +146,7 @@ export class ReportJob {
    * summarised.
    */
   private async compute(
-    present: readonly KnownRoom[],
+    knownRooms: readonly KnownRoom[],
     selected: ReadonlySet<string> | undefined,
     {
       fromMs,
@@ -152,11 +154,11 @@ export class ReportJob {
       summarisedUntilMs,
     }: Record<"fromMs" | "untilMs" | "summarisedUntilMs", Millis>,
   ): Promise<void> {
-    const currentRooms = new Map(present.map((view) => [view.room, view]));
-    const known = new Map<string, Room>();
-    const rooms = new Map<Room, Tally>();
+    const currentRooms = new Map(knownRooms.map((view) => [view.room, view]));
+    const roomsByKey = new Map<string, Room>();
+    const roomTallies = new Map<Room, Tally>();
     const existingRooms = new Set<Room>();
-    const dates = new Map<string, Tally>();
+    const dateTallies = new Map<string, Tally>();
 
     const firstMs = Math.floor(fromMs / DAY_MS) * DAY_MS;
     const dayCount = Math.ceil((untilMs - firstMs) / DAY_MS);
@@ -182,13 +184,14 @@ export class ReportJob {
         const summary = day.get(room) ?? EMPTY_DAY;
         const place = currentRooms.get(room) ?? roomTable.get(this.context.replica, room);
         if (selected !== undefined && !selected.has(room)) continue;
-        const view = known.get(room) ?? { ...place, room, expected: 0 };
-        known.set(room, view);
+        const view = roomsByKey.get(room) ?? { ...place, room, expected: 0 };
+        roomsByKey.set(room, view);
 
         for (const part of this.localDays(span)) {
           const kinds = this.kindsOf(room, part);
           const existsThatDay = kinds !== undefined || hasData(summary, dayMs, part.span);
-          // Days before a room's first readings count as a gap, but days after its removal don't.
+          // If a room was added on Wednesday, still count Monday, so that it shows as a gap in the
+          // data. If it was removed on Wednesday, skip Thursday.
           if (existsThatDay) existingRooms.add(view);
           else if (this.hasExisted(room, part.endMs)) continue;
           for (const kind of kinds ?? []) view.expected |= EXPECTED[kind] ?? 0;
@@ -201,16 +204,24 @@ export class ReportJob {
             usesStandby: this.terms.before("standby", room, part.endMs),
           };
           for (const slice of slices.get(key) ?? []) {
-            if (existsThatDay) tallyIn(dates, slice.date).add(summary, slice, thermostat);
-            tallyIn(rooms, view).add(summary, slice, thermostat);
+            if (existsThatDay) tallyIn(dateTallies, slice.date).add(summary, slice, thermostat);
+            tallyIn(roomTallies, view).add(summary, slice, thermostat);
           }
         }
       }
     }
 
-    await this.finish(new Map([...rooms].filter(([view]) => existingRooms.has(view))), dates);
+    // Leave out the rooms that didn't exist on any day of the period.
+    await this.finish(
+      new Map([...roomTallies].filter(([view]) => existingRooms.has(view))),
+      dateTallies,
+    );
   }
 
+  /**
+   * Whether a room ever existed before this time. Its "kinds" setting is null while it doesn't
+   * exist.
+   */
   private hasExisted(room: string, beforeMs: Millis): boolean {
     return this.terms.during("kinds", room, [0, beforeMs]).some(({ value }) => value !== null);
   }
@@ -243,13 +254,13 @@ export class ReportJob {
   private async finish(rooms: ReadonlyMap<Room, Tally>, dates: ReadonlyMap<string, Tally>) {
     const rows: TalliedRow[] = [];
     const endMs = Date.parse(this.document.to);
-    let expected = 0;
+    let expectedSensorMinutes = 0;
     let minutes = 0;
 
     for (const [view, tally] of [...rooms].sort(([a], [b]) => compareTexts(a.room, b.room))) {
       if (rows.length % ROOMS_AT_ONCE === 0) await this.cache.giveWay();
       rows.push({ ...buildRow(view, tally, this.terms.before("limits", view.room, endMs)), tally });
-      expected += tally.sensors * tally.minutes();
+      expectedSensorMinutes += tally.sensors * tally.minutes();
       minutes += tally.minutes();
     }
 
@@ -264,8 +275,9 @@ export class ReportJob {
       days: [...dates]
         .sort(([left], [right]) => compareTexts(left, right))
         .map(([date, tally]) => {
-          // A date mixes all rooms, so it expects their average number of kinds of sensor.
-          tally.sensors = expected / minutes;
+          // `sensors` is the number of kinds of data that a complete minute has. A date mixes all
+          // rooms, so use their average.
+          tally.sensors = expectedSensorMinutes / minutes;
           const { data, use } = Tally.figures([tally]);
           return { date, data, use };
         }),
@@ -281,7 +293,10 @@ export class ReportJob {
   }
 }
 
-/** Whether anything was measured in a span. Each run begins where the previous run ends. */
+/**
+ * Whether anything was measured in a span. A run is a series of minutes with the same flags, and
+ * begins where the previous run ends.
+ */
 function hasData({ runs }: RoomDay, dayMs: Millis, [fromMs, toMs]: Span): boolean {
   const timeOf = (minute = 0) => dayMs + minute * MINUTE_MS;
   return runs.some(

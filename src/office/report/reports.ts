@@ -1,5 +1,5 @@
-// The service of the report feature. It runs a `ReportJob` for each requested report, and
-// summarises past days in the background, while their minutes are still stored.
+// The service of the report feature. It runs a `ReportJob` for each requested report. It also
+// summarises past days in the background, before their per-minute readings are deleted.
 
 import { Formats } from "#base/language/formats";
 import type { Service } from "#base/service";
@@ -30,10 +30,11 @@ const JOBS_MAX = 8;
 const RECORD_SETTINGS_MS = 5 * SECOND_MS;
 /** Days are summarised this long after each hour, when the Pis have published their history. */
 const PREPARE_AFTER_MS = 20 * MINUTE_MS;
-/** By default, minutes are kept for this many days. */
+/** How many past days are summarised. By default, per-minute readings are kept this long. */
 const PREPARED_DAYS = 30;
 
 export class Reports implements Service {
+  /** The history of the settings, so that each day is judged by those that applied at the time. */
   private readonly terms: Terms;
   private readonly cache: DayCache;
   private readonly jobs = new Map<string, ReportJob>();
@@ -68,8 +69,9 @@ export class Reports implements Service {
     try {
       for (let daysAgo = 1; daysAgo <= PREPARED_DAYS; daysAgo++) {
         const dayMs = todayMs - daysAgo * DAY_MS;
-        const hasRun = days.saved(dayMs) !== undefined || days.hasPublished(self, dayMs);
-        if ((!hasRun && daysAgo > 1) || days.isDeleted(dayMs)) continue;
+        const wasPiRunning = days.saved(dayMs) !== undefined || days.hasPublished(self, dayMs);
+        if ((!wasPiRunning && daysAgo > 1) || days.isDeleted(dayMs)) continue;
+        // Let other work run first. Reading a day then computes and saves its summary if necessary.
         await this.cache.giveWay();
         await this.cache.read([dayMs, dayMs + DAY_MS]);
       }
@@ -85,6 +87,7 @@ export class Reports implements Service {
   /** Returns the report, or only its progress if it isn't ready soon. Throws `Refused`. */
   async soFar(query: ReportQuery): Promise<schemas.ReportDocument> {
     const job = this.findOrStartJob(query);
+    // `keepDuring` protects the job from being cancelled while we wait.
     await job.keepDuring(atMost(this.context.timers, WAIT_MS, job.done));
     // A finished report has no progress.
     if (job.document.progress === null) this.jobs.delete(this.keyOf(query));
@@ -97,7 +100,7 @@ export class Reports implements Service {
 
     const span = [fromMs - (fromMs % MINUTE_MS), toMs - (toMs % MINUTE_MS)] as const;
     try {
-      // The span replaces the dates of the period.
+      // "this-week" is only a placeholder, because `span` overrides its dates.
       return (await this.soFar({ period: "this-week", span })).rooms;
     } catch (error) {
       if (error instanceof Refused) return [];
@@ -129,7 +132,7 @@ export class Reports implements Service {
     }));
   }
 
-  /** See `activityOf`. */
+  /** Returns a room's past targets and comfort range, and when it was heated, cooled and in use. */
   activity(room: string, span: Span): Promise<schemas.ActivityDocument> {
     const { context, terms, cache } = this;
     return activityOf({ context, terms, cache }, room, span);
@@ -170,6 +173,7 @@ export class Reports implements Service {
   /** Callers with the same query share one job. */
   private findOrStartJob(query: ReportQuery): ReportJob {
     const nowMs = this.context.clock.monotonicMs();
+    // A job that is still running has an `endedMs` of Infinity, so it never expires.
     for (const [key, { endedMs }] of this.jobs)
       if (nowMs - endedMs > KEPT_MS) this.jobs.delete(key);
 

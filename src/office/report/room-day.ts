@@ -58,7 +58,12 @@ const KWH_PER_MINUTE_MAX = 0.5;
 /** A meter that repeats its total may catch up on at most this many minutes in one jump. */
 const LAG_MINUTES_MAX = 60;
 
-/** Returns the past settings that determine a room's flags in a span. */
+/**
+ * Returns a room's "terms", which are its settings as they were at the time. Each is a list of
+ * periods (`span`) with the `value` that applied. `halfLife` is how quickly motion stops counting
+ * as occupancy, `limits` is the comfort range, and `sensors` says which sensors counted for the
+ * room.
+ */
 export function termsOfDay(terms: Terms, room: string, [dayMs, toMs]: Span) {
   const span = [dayMs - BEFORE_MS, toMs] as const;
   return {
@@ -169,8 +174,8 @@ class DayMinutes {
   }
 
   /**
-   * Whether the people in the room were counted during a minute, other than by a door counter. Read
-   * the counts with `readRoom` first.
+   * Whether a sensor that sees the whole room, such as a camera, reported a count in this minute.
+   * This looks in the cache, so call `readRoom("count", ...)` first.
    */
   wasRecounted(minute: number): boolean {
     const term = this.sources.terms.sensors.findLast(({ span }) => span[0] <= this.timeOf(minute));
@@ -194,7 +199,8 @@ class DayMinutes {
   }
 
   /**
-   * Returns the first minute of each excluded period of a sensor, and the first minute after it.
+   * Returns the first minute of each period in which an administrator has marked a sensor's
+   * readings as wrong ("excluded"), and the first minute after it.
    */
   excludedEdges(sensor: string, kind: Kind): readonly number[] {
     const { charts, series } = this.sources;
@@ -295,6 +301,7 @@ async function sumTemperatures(day: DayMinutes): Promise<readonly TemperaturePar
     return values.map((value, minute) => (skipsTemperature(minute) ? Number.NaN : value));
   };
   const minutes = { min: await read("min"), mean: await read("mean"), max: await read("max") };
+  // Split the UTC day at local midnight, because its two parts belong to different local days.
   return temperatureParts(minutes, day.minuteFrom(endOfDay(zone, span[0])) - MIDNIGHT);
 }
 
@@ -349,10 +356,11 @@ function computeRises(totals: Minutes): Minutes {
 
   return totals.map((total, minute) => {
     if (Number.isNaN(total)) return total;
-    // A falling total means a reset, so count on from there. If the total returns to its peak, only
-    // count what exceeds the peak.
+    // A falling total may be a reset or a glitch. The totals 100, 0, 0.1 end with a rise of 0.1,
+    // and so do 100, 0, 100.1. The fall itself is negative, which `countEnergy` counts as 0.
     const kwh = total - (total >= peak ? peak : last);
-    // The time over which this rise may have built up decides whether it is plausible.
+    // A rise is ignored if it is too large for the time in which it built up. That is the time
+    // since the total last changed, of which repeated totals count for at most `LAG_MINUTES_MAX`.
     const minutes = minute - Math.max(changedMinute, knownMinute - LAG_MINUTES_MAX);
 
     if (total !== last) changedMinute = minute;

@@ -63,7 +63,7 @@ export const reportLimitsSchema = v.object({
 });
 
 const period = { from: time, to: time };
-const times = (description: string) =>
+const activePeriods = (description: string) =>
   described(
     v.nullable(v.object({ on: list(v.object(period)), measured: list(v.object(period)) })),
     `${description} Nothing is known about the times outside \`measured\`. This is null if there ` +
@@ -83,9 +83,9 @@ export const activitySchema = v.object({
     "The recorded setpoints of the room's thermostat. There is no setpoint while the " +
       "thermostat is off.",
   ),
-  heating: times("`on` lists the times when the room was heated."),
-  cooling: times("`on` lists the times when the room was cooled."),
-  use: times("`on` lists the times when the room was in use."),
+  heating: activePeriods("`on` lists the times when the room was heated."),
+  cooling: activePeriods("`on` lists the times when the room was cooled."),
+  use: activePeriods("`on` lists the times when the room was in use."),
 });
 export type ActivityDocument = v.InferOutput<typeof activitySchema>;
 

@@ -59,10 +59,13 @@ const SCHEMAS = {
   standby: v.boolean(),
   /** The kinds of reading that are measured in the room, or null if the room doesn't exist. */
   kinds: v.nullable(v.array(v.picklist(SENSED))),
-  /** The data that is needed to rebuild the room's `RoomRule`. */
+  /** The data for rebuilding the `RoomRule`, which says how the room's sensors are combined. */
   sensors: v.object({
+    /** The room's Pis, in the order in which they came to the room. */
     nodes: texts,
-    /** The Pi that each wireless or push sensor is assigned to. */
+    /**
+     * Maps each wireless sensor, and each sensor fed by a script, to the Pi that it is assigned to.
+     */
     homes: v.record(v.string(), v.string()),
     /** The setting `counts_for_room` of each device that has it. */
     counting: v.optional(v.record(v.string(), countingSchema)),
@@ -117,27 +120,28 @@ export class Terms {
     const known = this.knownRooms();
     this.nextMs = clock.monotonicMs() + Math.min(MINUTE_MS, known.size * PAUSE_MS_PER_ROOM);
 
-    const wanted: (readonly [Term, string])[] = [];
+    const termsToRecord: (readonly [Term, string])[] = [];
     for (const term of ["week", "half-life", "early-start", "limits"] as const)
-      wanted.push([term, OFFICE]);
+      termsToRecord.push([term, OFFICE]);
 
     // Skip rooms without any history. They have nothing to report, and anyone can make them up.
-    const recorded = use(historyFeature)
+    const roomsWithHistory = use(historyFeature)
       .days.series()
       .map(({ room }) => room);
-    for (const room of new Set([...this.rooms(), ...recorded])) {
-      wanted.push(["kinds", room]);
-      if (known.has(room)) wanted.push(["limits", room], ["hours", room], ["sensors", room]);
+    for (const room of new Set([...this.rooms(), ...roomsWithHistory])) {
+      termsToRecord.push(["kinds", room]);
+      if (known.has(room)) termsToRecord.push(["limits", room], ["hours", room], ["sensors", room]);
+      // Standby only matters if the room has heating or cooling, or had a value recorded earlier.
       if (equipmentByRoom(replica).has(room) || termChanges(replica).has(keyOf("standby", room))) {
-        wanted.push(["standby", room]);
+        termsToRecord.push(["standby", room]);
       }
     }
 
-    const present = wanted.map(([term, room]) => {
+    const currentValues = termsToRecord.map(([term, room]) => {
       const json = JSON.stringify(this.currentValue(term, room, known));
       return [keyOf(term, room), json] as const;
     });
-    recordSettingChanges(context, new Map(present), fromMs);
+    recordSettingChanges(context, new Map(currentValues), fromMs);
   }
 
   /** Returns the keys of all rooms for which terms have ever been recorded. */
@@ -161,6 +165,7 @@ export class Terms {
       const value = parserFor(SCHEMAS[term])(change).value as TermValue<T> | undefined;
       if (value !== undefined) changes.push({ fromMs: change.fromMs, value });
     }
+    // Begin with null, which means that the room didn't exist yet.
     if (term === "kinds") changes.unshift({ fromMs: 0, value: null as TermValue<T> });
     if (changes.length === 0) return [{ span: [fromMs, toMs], value: this.now(term, room) }];
 
@@ -185,6 +190,7 @@ export class Terms {
 
   /** Returns the current value of a term, whether or not it has been recorded. */
   now<T extends Term>(term: T, room: string): TermValue<T> {
+    // Only the term "kinds" needs the list of rooms.
     const known = term === "kinds" ? this.knownRooms() : new Set<string>();
     return this.currentValue(term, room, known) as TermValue<T>;
   }
@@ -205,6 +211,7 @@ export class Terms {
         return limitsIn(use(thermostatsFeature), room);
       case "hours": {
         const week = use(thermostatsFeature).weekOf(room);
+        // `weekOf` returns the office's own object unless the room has its own hours.
         return week === officeWeek(replica) ? null : week.hours;
       }
       case "early-start":
@@ -223,6 +230,7 @@ export class Terms {
   private currentSensors(room: string): TermValue<"sensors"> {
     const { replica, use } = this.context;
     const rooms = use(roomsFeature);
+    // These two parts of the rule are the same for every kind, so any kind will do.
     const { nodes, homeOf } = rooms.ruleOf(room, "temperature");
     const byPlace = devicesByPlace(officeDevices(replica));
     const devices = [room, ...nodes].flatMap((place) => byPlace.get(place) ?? []);

@@ -48,10 +48,14 @@ export const settingHistoryTable = singleWriterTable({
   key: textKey((key) => key !== ""),
   record: record({ changes: many(nested(1, change), CHANGES_MAX) }),
   isRoutine: true,
-  kept: keptChanges,
+  // This hook runs when a Pi is removed, so that its recorded changes survive.
+  kept: copyChangesOfRemovedPi,
 });
 
-/** Returns the changes that all Pis have recorded, grouped by key, with the oldest first. */
+/**
+ * Returns the changes that all Pis have recorded, grouped by key, with the oldest first. The result
+ * is cached until the table changes.
+ */
 export const termChanges = ofTables([settingHistoryTable], (replica) => {
   const byKey = groupBy(settingHistoryTable.rows(replica), ({ key }) => key);
   const changes = new Map<string, readonly TermChange[]>();
@@ -68,14 +72,14 @@ function mergeChanges(changes: readonly TermChange[]): readonly TermChange[] {
 }
 
 /**
- * Records a change for each setting whose value differs from the last recorded one. `present` maps
- * keys to current values as JSON. When the table is full, rows lose their oldest changes, and new
- * keys are left out.
+ * Records a change at the time `nowMs` for each setting whose value differs from the last recorded
+ * one. `present` maps keys to current values as JSON. When the table is full, rows lose their
+ * oldest changes, and new keys are left out.
  */
 export function recordSettingChanges(
   context: NodeContext,
   present: ReadonlyMap<string, string>,
-  fromMs: Millis,
+  nowMs: Millis,
 ): void {
   const { replica, self } = context;
   // Each write invalidates the cached result of `termChanges`, so read it once before the loop.
@@ -86,20 +90,21 @@ export function recordSettingChanges(
 
   for (const [key, json] of present) {
     const history = recorded.get(key) ?? [];
-    // If the clock is behind, the latest change seems to be in the future. Recording it again would
-    // move it into a day that is already over.
-    if (history.findLast((change) => change.fromMs <= fromMs + BEHIND_MS_MAX)?.json === json)
+    // Skip a value that is already recorded, even if that seems to be in the future. For example, a
+    // setting changed on Friday, and the clock now wrongly shows Monday of that week. Recording the
+    // value again would apply it to days that are already over.
+    if (history.findLast((change) => change.fromMs <= nowMs + BEHIND_MS_MAX)?.json === json)
       continue;
 
     // Drop changes that a wrong clock dated in the future, so that they can't displace this one.
-    const past = history.filter((change) => change.fromMs <= fromMs);
+    const past = history.filter((change) => change.fromMs <= nowMs);
     if (past.at(-1)?.json === json) continue;
     if (!sizes.has(key) && sizes.size >= ROWS_MAX) continue;
 
     const oldBytes = sizes.get(key) ?? 0;
     const bytesMax =
       tableBytes < TABLE_BYTES_MAX ? VALUE_BYTES_MAX : Math.max(oldBytes, ROW_BYTES_MIN);
-    const row = rowOfChanges([...past, { fromMs, json }], bytesMax);
+    const row = rowOfChanges([...past, { fromMs: nowMs, json }], bytesMax);
     if (row.changes.length === 0) continue;
 
     settingHistoryTable.set(context, key, row);
@@ -125,7 +130,11 @@ function rowOfChanges(candidates: readonly TermChange[], bytesMax = VALUE_BYTES_
 }
 
 /** Returns the rows to write in order to preserve the changes that only a removed Pi had. */
-function keptChanges(replica: Replica, _self: NodeId, removed: readonly Entry[]): ToWrite[] {
+function copyChangesOfRemovedPi(
+  replica: Replica,
+  _self: NodeId,
+  removed: readonly Entry[],
+): ToWrite[] {
   return removed.flatMap((entry) => {
     const row = settingHistoryTable.read(entry);
     if (row === undefined) return [];

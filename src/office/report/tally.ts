@@ -1,9 +1,12 @@
 // Adds up the recorded days of rooms into the figures of a report.
 //
-// A room's day consists of runs, which are stretches of minutes that have the same flags, such as
-// "in use" or "too warm" (see `room-day.ts`). Days are stored in UTC, so they are first cut into
-// slices at each local hour, and wherever working hours begin or end. A `Tally` then counts the
-// minutes for each combination of flags.
+// Each minute of a room's day has bit flags (see `room-day.ts`). `WAS` flags describe the room,
+// such as `WAS.used` or `WAS.warm`. `KNOWN` flags say which data was available, such as
+// `KNOWN.temperature`. Consecutive minutes with the same flags form a "run", which is stored as
+// `[end, flags]`.
+//
+// Days are stored in UTC, so they are first cut into slices at each local hour, and wherever
+// working hours begin or end. A `Tally` then counts the minutes for each combination of flags.
 
 import { MINUTE_MS, type Millis } from "#base/time/time";
 import { localTime, type Week, workingPeriod } from "#base/time/week";
@@ -36,8 +39,9 @@ export interface DaySlice {
 
 /** The settings of a room's thermostat on one day. */
 export interface ThermostatTerms {
-  /** The maximum early start. */
+  /** The longest "early start", which is heating or cooling before people arrive. */
   readonly earlyMinutes: number;
+  /** Whether the thermostat saves energy while the room is empty during working hours. */
   readonly usesStandby: boolean;
 }
 
@@ -144,7 +148,8 @@ export class Tally {
     const hours = (flags: number, known: number) =>
       minutes(known) > 0 ? +(minutes(flags) / HOUR_MINUTES).toFixed(2) : null;
 
-    // Each room counts the same, however long its working hours are.
+    // Add up the share of each room's working hours that has the flag, so that each room counts the
+    // same, however long its working hours are.
     const workingShare = (flag: number) =>
       sum((tally) => tally.minutes(flag | WAS.working) / (tally.minutes(WAS.working) || 1));
     const workingHours = (flags: number, known: number) =>
@@ -162,6 +167,7 @@ export class Tally {
         ? +(relevantMinutes(flag) / HOUR_MINUTES).toFixed(2)
         : null;
 
+    // An early start doesn't count as heating or cooling an empty room.
     const whileEmpty = (job: "heating" | "cooling") => {
       if (minutes(KNOWN[job] | KNOWN.use) === 0) return null;
       const empty = minutes(WAS[job] | WAS.empty) - minutes(WAS[job] | EMPTY.early);

@@ -1,5 +1,8 @@
-// The table of room bookings. The `calendars` feature writes it, but it is defined here because
-// having bookings is enough for a room to exist.
+// The table of room bookings. The `calendars` feature writes it, but it is defined here because the
+// `rooms` feature reads it too: a room exists as soon as it has bookings.
+//
+// In a field such as `text(1, 16)`, the first argument is the field's number in the encoded record,
+// and the second is its maximum length or value.
 
 import { many, nested, optional, record, text, uint } from "#base/bytes/tlv";
 import { DIAGNOSIS_BYTES_MAX } from "#base/problems/diagnoses";
@@ -25,6 +28,7 @@ const bookingsRecord = record({
   untilMs: uint(4, WALL_MS_MAX),
   /** Why the last attempt failed. */
   problem: optional(text(5, DIAGNOSIS_BYTES_MAX)),
+  /** The codes for translating `problem`. */
   diagnosis: diagnosisField(6),
 });
 export type BookingsRecord = Parameters<typeof bookingsRecord.encode>[0];
@@ -34,5 +38,6 @@ export const bookingsTable = singleWriterTable({
   name: "bookings",
   key: nameKey,
   record: bookingsRecord,
+  // A change updates these live lists in open dashboards.
   lists: ["rooms", "bookings"],
 });

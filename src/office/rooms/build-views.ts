@@ -75,7 +75,10 @@ export interface SampleView {
   readonly facts: SampleFacts;
 }
 
-/** The facts about a sample's Pi and device that its readings depend on. */
+/**
+ * The facts about a sample's Pi and device that its readings depend on. `isUnproven` means that
+ * nothing shows that the Pi is still running, so its readings count as stale.
+ */
 interface SampleFacts extends Pick<NamedNode, "name" | "isUnproven"> {
   readonly device: Device | undefined;
   readonly isShown: boolean;
@@ -84,7 +87,7 @@ interface SampleFacts extends Pick<NamedNode, "name" | "isUnproven"> {
    * this time are stale.
    */
   readonly failedMs: Millis;
-  /** The result of `startOfClock`. */
+  /** The wall clock time at which this node's monotonic clock was 0, if the wall clock is set. */
   readonly bootMs: Millis | undefined;
 }
 
@@ -152,6 +155,8 @@ function gatherFacts(
     return device ? reportingPis(device, working, replica) : [origin];
   };
 
+  // Show the sample unless its device was deleted, or is wired to another Pi. A network device is
+  // stricter: apart from the two exceptions below, only the Pis that serve it now count.
   let isShown = device?.pi === origin || mayReport(replica, origin, sensor);
   if (device && isInNetwork(device) && !isHeardByRadio(device)) {
     // Keep showing an offline Pi's last reading until another Pi has one. It soon becomes stale.
@@ -182,6 +187,7 @@ export function newestFirst(readings: ReadingView[]): readonly ReadingView[] {
   // The latest state is sorted last, so it is the one that the map keeps.
   const latestLeaks = new Map(leaks.map(({ channel, value }) => [channel, value]));
 
+  // Only the readings that several Pis can report have a `channel`. The others are always kept.
   const best = new Map<string, ReadingView>();
   for (const view of readings) {
     if (view.channel === undefined) continue;
@@ -212,6 +218,7 @@ export function roomView(
   allReadings: readonly ReadingView[],
   { rules, details, label, targets = [], occupancy }: RoomContext,
 ): RoomView {
+  // A reading is ruled out if its sensor doesn't count for the room, like a probe in a fridge.
   const readings = allReadings.filter(({ isRuledOut }) => !isRuledOut);
   const values = roomReadings(room, readings, rules);
   const motion = values.find(({ kind }) => kind === "motion");
@@ -326,6 +333,7 @@ export function withRoomCount(
   replica: Replica,
   folds: ReadonlyMap<string, DoorFold>,
 ): ReadingView {
+  // A fold adds up the people who passed all of a room's doors. `net` is entries minus exits.
   const fold = view.kind === "count" && !view.isRuledOut ? folds.get(view.room) : undefined;
   const isDoor =
     fold && passagesTable.get(replica, view.node, { room: view.room, sensor: view.sensorKey });
@@ -370,11 +378,16 @@ export function mountingOf(device: Device | undefined) {
   return device?.settings.mounted_on === "door" ? "door" : "window";
 }
 
-/** Returns the age at which a stale reading becomes a problem. */
+/**
+ * Returns the age at which a stale reading becomes a problem. Infinity means never, and -Infinity
+ * means as soon as it is stale.
+ */
 function overdueAgeMs({ kind, sending }: StoredReading, device: Device | undefined): Millis {
+  // A value from a script or a board has statistics on how regularly it is sent.
   if (sending) return sending.overdueMs ?? Infinity;
 
-  // After a restart, a leak sensor may sleep for a day. Its driver reports a longer silence.
+  // After a restart, a leak sensor may sleep for a day. If it is silent for longer, its driver
+  // reports the problem.
   return kind === "leak" && isWirelessSensor(device) ? Infinity : -Infinity;
 }
 
@@ -393,7 +406,9 @@ function readingView(
   // The suffix for the sensor's name, such as ".left". It is omitted if it only names the room.
   const part = sensor === `${id}.${room}` ? "" : sensor.slice(id.length);
 
-  // All of these times are on this node's monotonic clock.
+  // All of these times are on this node's monotonic clock. The entry arrived at `heardMs`. The
+  // value was last known to be valid at `confirmedMs`, and was measured `heldMs` before that.
+  // `everyMs` is the sensor's interval, and `lateMs` the value's age when it was first written.
   const confirmedMs = Math.min(nowMs, heardMs) - reading.ageMs;
   const expiresMs = confirmedMs + freshMs(everyMs);
   const firstWrittenMs = confirmedMs + (reading.lateMs ?? 0);

@@ -15,8 +15,10 @@ type TargetValue = number | boolean | null;
 
 /**
  * Returns a change that sets or clears a target. `before` is the target that an undo restores, and
- * `current` is the target that the room has now. They differ if the room is at its comfort
- * temperature, or if this change is one of several that are undone together.
+ * `current` is the target that the room has now.
+ *
+ * If someone quickly steps from 20 to 21 and then 22, the last change has `before` 20 and `current`
+ * 21. If the room was just following its comfort temperature, `before` is null.
  */
 export function targetChange(
   room: string,
@@ -43,6 +45,7 @@ export type RoomFields = { readonly [F in "name" | "floor" | "building"]?: strin
 
 /** Returns a change to a room's settings. An omitted field keeps its value, and "" clears it. */
 export function roomChange(room: KnownRoom | RoomDocument, changed: RoomFields): Change {
+  // Don't store a name that can be derived from the key, such as "Lab" from `lab`.
   const customName = room.name === nameOfRoomKey(room.room) ? "" : room.name;
   const { name = customName, floor = room.floor, building = room.building } = changed;
   const fields = Object.entries({ name, floor, building }).filter(([, text]) => text);

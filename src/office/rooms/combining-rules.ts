@@ -16,7 +16,8 @@ export type RoomRules = (room: string, kind: Kind) => RoomRule;
  * lists each room's Pis in the order in which they came to the room.
  */
 export function roomRules(replica: Replica, arrivals: Arrivals): RoomRules {
-  const findAdoptedSensor = (sensor: string) => {
+  // A device is "adopted" if someone added it, as opposed to its Pi using it automatically.
+  const findAddedSensor = (sensor: string) => {
     const device = officeDevices(replica).get(deviceOfSensor(sensor));
     return device?.isAdopted && device.role === "sensor" ? device : undefined;
   };
@@ -24,9 +25,13 @@ export function roomRules(replica: Replica, arrivals: Arrivals): RoomRules {
     const nodes = arrivals.get(room) ?? [];
     return {
       nodes,
+      // Whether the sensor contributes to the room's value, which a probe in a fridge may not.
       counts: (sensor) => sensorCounts(replica, sensor, kind),
+      // Readings that arrive by radio or are pushed by a script can come through any Pi. Attribute
+      // them to the Pi that the sensor is assigned to. Other sensors belong to the Pi that reports
+      // them.
       homeOf: (sensor) => {
-        const device = findAdoptedSensor(sensor);
+        const device = findAddedSensor(sensor);
         return isWirelessSensor(device) || isPushed(device) ? device?.pi : undefined;
       },
     };

@@ -1,9 +1,12 @@
 // Computes the current state of rooms on demand, and caches it. Nothing here runs until someone
-// asks for a room, and a room is only computed again if one of its own inputs has changed. If only
-// time has passed, the ages in the cached view are updated in place.
+// asks for a room. There are two levels of cache:
+// - A sample holds the latest readings that one Pi has published for one sensor. It is only decoded
+//   again if it has changed or expired, or if the Pis or devices have changed.
+// - A room is only computed again if one of its samples or other inputs has changed.
 //
-// A sample holds the latest readings that one Pi has published for one sensor. Decoded samples are
-// cached in the same way.
+// If only time has passed, the ages in the cached views are updated in place. The helpers made with
+// `ofTables` and `oncePer` return the same object until their tables or their argument change, so
+// inputs can be compared by identity.
 
 import { groupBy } from "#base/group-by";
 import { oncePer } from "#base/once-per";
@@ -84,7 +87,7 @@ interface CachedRoom {
  * Returns a new object whenever a table changes that affects which Pi's readings are used. Only the
  * object's identity matters.
  */
-const reportingState = ofTables(
+const reportingMarker = ofTables(
   [deviceProblemTable, heardTable, pushedTable, unreachedTable],
   () => ({}),
 );
@@ -113,6 +116,9 @@ export class CurrentRooms {
   computations = 0;
   private readonly samples = new WeakMap<IndexedSample, CachedSample>();
   private readonly rooms = new Map<string, CachedRoom>();
+  /**
+   * The state of the Pis, the devices and the clock. The array is only replaced when that changes.
+   */
   private sources: Inputs = [];
   /** The cached result of `known`. */
   private directory: { readonly inputs: Inputs; readonly rooms: readonly KnownRoom[] } | undefined;
@@ -182,6 +188,10 @@ export class CurrentRooms {
     return this.readingsOf(samples, request, (room) => !gone.has(room));
   }
 
+  /**
+   * Returns the keys of all rooms. A room exists if it is stored, or if a Pi, a calendar, a target,
+   * a device or a reading refers to it, unless it has been deleted and is empty.
+   */
   private findKeys({ byRoom }: SampleLayout, targets: OfficeNow["targets"]): ReadonlySet<string> {
     const { replica } = this;
     const keys = new Set([...statedRooms(replica), ...recordedRooms(replica).kept]);
@@ -198,6 +208,7 @@ export class CurrentRooms {
     return keys;
   }
 
+  /** Whether a sample counts. It doesn't if its device was deleted, or is wired to another Pi. */
   private isReported({ node, sensor }: IndexedSample): boolean {
     return mayReport(this.replica, node.origin, sensor);
   }
@@ -207,7 +218,7 @@ export class CurrentRooms {
     const layout = this.index.layout();
     const nodes = namedNodes(replica, now.self, now.nowMs, now.arrivals);
 
-    const sources = [nodes, layout.devices, reportingState(replica), startOfClock(now)];
+    const sources = [nodes, layout.devices, reportingMarker(replica), startOfClock(now)];
     if (!isSame(sources, this.sources)) this.sources = sources;
 
     return { now, layout, nodes: nodesByState(nodes), folds: doorFolds(replica, now.nowMs) };
@@ -243,6 +254,7 @@ export class CurrentRooms {
     const lost = lostNodes(this.replica, self, nowMs);
     if (origins.some((origin) => lost.has(origin))) return {};
 
+    // The number of people inside, the time of the last passage, and the Pis that count the doors.
     return [net, Math.round(nowMs - quietMs), ...origins].join();
   }
 
@@ -293,6 +305,7 @@ function updateAges(cached: CachedRoom, nowMs: Millis, halfLifeMs: Millis): bool
   const { readings, occupancy } = cached.view;
 
   if (occupancy?.likelihood !== undefined) {
+    // `movedMs` is the time since the last motion, and `passedMs` since someone passed a door.
     const { count, movedMs, passedMs, isMoving } = occupancy;
     const aged = {
       movedMs: movedMs === undefined || isMoving ? movedMs : movedMs + elapsedMs,

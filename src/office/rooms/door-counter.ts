@@ -1,5 +1,11 @@
 // Counts the people who pass through this node's doors, and resets counts that have become wrong.
-// See `doors.ts` for how the totals of several nodes are combined into a room's count.
+//
+// Each node publishes the ever-growing totals of people in and out for each of its doors. A "fold"
+// combines all doors of a room (see `doors.ts`), and its `net` is the number of people inside. A
+// reset doesn't change the totals, but records those from which the count starts again.
+//
+// A "run" lasts from one start of this process to its end. `quietMs` is the time since the last
+// passage.
 
 import { fault } from "#base/problems/fault";
 import type { Passage } from "#base/readings/passage";
@@ -87,6 +93,7 @@ export class DoorCounter implements Service {
     const { naming } = this.parts;
     const room = reading.room ?? naming.room;
     if (reading.kind !== "count") return reading.value;
+    // Keep the sensor's own value if it is set not to count for its room, or isn't a door counter.
     if (!sensorCounts(replica, reading.sensor, "count")) return reading.value;
     if (!passagesTable.get(replica, self, { room, sensor: reading.sensor })) return reading.value;
 
@@ -104,6 +111,7 @@ export class DoorCounter implements Service {
     const isEmptyPassage = ins + outs === 0;
     if (isEmptyPassage && passagesTable.get(this.context.replica, this.context.self, key)) return;
 
+    // Take in any totals of an earlier run that have just arrived, before we add to them.
     this.context.mesh.mergeFormerIncarnation();
     if (!hasCapacityForDoors(this.context, [key])) return;
 
@@ -189,9 +197,8 @@ export class DoorCounter implements Service {
   }
 
   /**
-   * Returns the time since the configured reset time, or undefined if there is none. Relying on the
-   * wall clock is safe here, because it only shortens how long a room has to be quiet (see
-   * `decideReset`).
+   * Returns the time since the nightly reset time, or undefined if there is none. In the hours
+   * after it, a quiet room is reset sooner. A wrong wall clock therefore can't reset a busy room.
    */
   private sinceResetHourMs(): Millis | undefined {
     const { clock, replica } = this.context;
@@ -213,6 +220,7 @@ export function hasCapacityForDoors(
   const known = passagesTable.rowsIn(replica.state(self)).filter((door) => isInUse(replica, door));
   const allDoors = [...known.map(({ key }) => key), ...doors];
   const count = new Set(allDoors.map(({ room, sensor }) => `${room} ${sensor}`)).size;
+  // Existing doors keep working, even if there are already more than the limit.
   if (count <= Math.max(OWN_DOORS_MAX, known.length)) return true;
 
   const device = doors.at(-1)?.sensor ?? "";

@@ -4,9 +4,12 @@
 //
 // Each node writes `passages/ROOM/SENSOR`, with the totals of people who went in and out past that
 // sensor. These totals only grow, so a reset doesn't change them. Instead, `reset/ROOM` holds the
-// totals from which the count starts again. It lists the totals that its writer knew for each node,
-// so a passage that the writer hadn't heard of yet still counts. If there are several resets, the
-// highest totals for each node apply, regardless of timestamps.
+// totals from which the count starts again. For example, after a reset at 50 in and 48 out, totals
+// of 53 in and 49 out mean that 2 people are in the room.
+//
+// A reset lists the totals that its writer knew for each node, so a passage that the writer hadn't
+// heard of yet still counts. If there are several resets, the highest totals for each node apply
+// (`pnCounter.join`), regardless of timestamps.
 
 import type { NodeId } from "#base/id";
 import { HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
@@ -34,19 +37,26 @@ export interface DoorFold {
   readonly from: PnCounter;
   /** People in minus people out since the reset. Negative if the counter missed somebody. */
   readonly net: number;
-  /** Time since the last passage. */
+  /** Time since the last passage, or Infinity if there has been none. */
   readonly quietMs: Millis;
 }
 
+/**
+ * Returns one row for each door sensor of each Pi. The result is cached until the table changes.
+ */
 const passagesIn = ofTables([passagesTable], (replica) => passagesTable.rows(replica));
 
-/** Whether a door's sensor is still on this Pi and in this room. */
+/**
+ * Whether a door's sensor still belongs to the Pi that wrote the row, and is still in the row's
+ * room.
+ */
 export function isInUse(replica: Replica, door: ReturnType<typeof passagesIn>[number]): boolean {
   const { room, sensor } = door.key;
   const isHere = (sampleTable.get(replica, door.origin, sensor)?.room ?? room) === room;
   return isHere && mayReport(replica, door.origin, sensor);
 }
 
+/** Whether a door's sensor is in use, and its settings let it count for the room. */
 function isCounting(replica: Replica, door: ReturnType<typeof passagesIn>[number]): boolean {
   return isInUse(replica, door) && sensorCounts(replica, door.key.sensor, "count");
 }
@@ -72,6 +82,7 @@ export function doorFolds(replica: Replica, nowMs: Millis): ReadonlyMap<string, 
     const withIns = addToCounter(passed.get(room) ?? pnCounter.empty, origin, ins);
     passed.set(room, addToCounter(withIns, origin, -outs));
 
+    // `quietMs` was correct when the row was written, so add the time since the row arrived.
     if (quietMs === undefined) continue;
     const agoMs = Math.max(0, nowMs - heardMs) + quietMs;
     quietMsByRoom.set(room, Math.min(agoMs, quietMsByRoom.get(room) ?? Infinity));
@@ -157,16 +168,18 @@ const SETTLED_MS = 2 * MINUTE_MS;
 export function decideReset(facts: ResetFacts): PnCounter | undefined {
   const { fold, ownReset } = facts;
   if (!fold.origins.includes(facts.self)) return undefined;
-  const wanted = isDue(facts) ? pnCounter.join(fold.from, fold.passed) : fold.from;
+  const wanted = shouldStartReset(facts) ? pnCounter.join(fold.from, fold.passed) : fold.from;
   return pnCounter.equals(wanted, ownReset) ? undefined : wanted;
 }
 
-function isDue(facts: ResetFacts): boolean {
+function shouldStartReset(facts: ResetFacts): boolean {
   const { self, fold, silent, lost, movedMs, sinceResetHourMs } = facts;
   const { net, origins, quietMs } = fold;
   const [resettingNode] = origins.filter((id) => !silent.has(id)).sort();
   if (net === 0 || resettingNode !== self) return false;
 
+  // While a door's Pi is offline, the count may only be negative because its passages haven't
+  // arrived yet.
   const areDoorsOnline = origins.every((id) => !lost.has(id));
   if (net < 0 && areDoorsOnline && quietMs >= SETTLED_MS) return true;
 

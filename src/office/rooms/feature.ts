@@ -31,15 +31,22 @@ export const roomsFeature: Feature<Rooms> = {
   permissions: roomPermissions,
   findRooms,
   checkChanges: checkRoomChanges,
+  // Replaces room names with keys before changes are stored, including those in rules that were
+  // written before their room existed. A visitor's targets only last until midnight.
   resolveChanges(changes, rooms, { kind }) {
     const resolved = withRoomKeys([...changes, ...resolveWaitingRules(changes, rooms)], rooms);
     return kind === "visitor" ? endAtMidnight(resolved, rooms.context.replica) : resolved;
   },
   impliedChanges: (changes, { context }) => [
+    // A room continues to exist when its last device leaves it.
     ...leftRoomChanges(changes, context.replica),
+    // A thermostat's mode is deleted when no device is left for it.
     ...unusedModeChanges(changes, context.replica),
+    // A Pi stays in a renamed room, although its configuration file has the old name.
     ...confirmationChanges(changes, context),
   ],
+  // A room can exist without a stored row, for example because a Pi's configuration names it. Its
+  // current settings then serve as the base, so that first edits on two Pis can be merged.
   defaultsOf(entryKey, rooms) {
     const key = roomTable.keyOf(entryKey);
     const known = key && rooms.known().find(({ room }) => room === key);

@@ -72,7 +72,10 @@ interface RoomName {
   readonly room: string;
   readonly words: Words;
   readonly text: string;
-  /** The first word, the first two words and so on, for matching an incomplete name with a typo. */
+  /**
+   * The first word, the first two words and so on, for matching an incomplete name with a typo. A
+   * prefix that is too short to allow typos is "".
+   */
   readonly prefixes: readonly string[];
 }
 
@@ -107,9 +110,9 @@ export class RoomFinder {
   }
 
   /**
-   * Returns the rooms with exactly this name, or otherwise with this key. A place is only treated
-   * as part of the name if several rooms share that name, because in a question it otherwise has a
-   * meaning of its own.
+   * Returns the rooms with exactly this name, or otherwise with this key. Unlike `called`, this
+   * only accepts "kitchen in Boston" if there are several kitchens. Otherwise, "in Boston" isn't
+   * needed to identify the room, and has a meaning of its own in a question.
    */
   named(words: Words): readonly string[] {
     const text = joined(words);
@@ -191,6 +194,8 @@ export class RoomFinder {
     };
 
     for (const name of this.names) {
+      // Only compare the prefixes that have at least as many words as the text, and a similar
+      // length.
       const near = name.prefixes.filter(
         (prefix, index) =>
           index + 1 >= wordCount && Math.abs(prefix.length - text.length) <= fewestEdits,
@@ -214,6 +219,7 @@ const namesOf = oncePer(({ room, name }: KnownRoom) =>
   [room, ...(name === undefined ? [] : [name])].map((text) => nameOf(room, wordsOf(text))),
 );
 
+/** Returns a room's name, or else its key, in the form of `joined`, which also ignores plurals. */
 function currentName(room: KnownRoom): string {
   return namesOf(room).at(-1)?.text || room.room;
 }

@@ -12,8 +12,9 @@ import type { ReadingView, RoomView, TargetView } from "./views.ts";
  * stale reading is left out.
  */
 export function readingMetrics(reported: readonly ReadingView[]): readonly Metric[] {
-  // Two Pis can publish the same sensor key if it belongs to no device, but Prometheus rejects
-  // duplicate series. The map keeps the last reading of each series, so put stale readings first.
+  // Prometheus rejects duplicate series, but two Pis can publish the same sensor key if it belongs
+  // to no device. The map keeps the last reading of each series, so sorting the stale ones first
+  // lets a fresh reading win.
   const sorted = reported.toSorted((left, right) => Number(right.stale) - Number(left.stale));
   const readings = [...new Map(sorted.map((reading) => [seriesOf(reading), reading])).values()];
   const samples = (

@@ -47,14 +47,17 @@ export interface Evidence {
  * around the last passage is attributed to the person who left, so only later motion counts.
  */
 export function likelihoodOf({ movedMs, count, passedMs }: Evidence, halfLifeMs: Millis): number {
+  // Both values are ages. If the last person left 10 minutes ago, motion from 9 minutes ago is
+  // ignored, because the sensor lags. Motion from 7 minutes ago counts.
   const isFromLeaving = count === 0 && (movedMs ?? Infinity) + MOTION_LAG_MS >= passedMs;
   const motionLikelihood = movedMs === undefined || isFromLeaving ? 0 : faded(movedMs, halfLifeMs);
 
-  const seenMs = Math.min(passedMs, movedMs ?? Infinity);
-  const counted = count === undefined || count <= 0 ? 0 : faded(seenMs, COUNTED_HALF_LIFE_MS);
+  const sinceLastSignMs = Math.min(passedMs, movedMs ?? Infinity);
+  const countLikelihood =
+    count === undefined || count <= 0 ? 0 : faded(sinceLastSignMs, COUNTED_HALF_LIFE_MS);
 
   // The room is only empty if both pieces of evidence are wrong.
-  return 1 - (1 - motionLikelihood) * (1 - counted);
+  return 1 - (1 - motionLikelihood) * (1 - countLikelihood);
 }
 
 export function stateOf(likelihood: number): "taken" | "empty" {
@@ -62,8 +65,9 @@ export function stateOf(likelihood: number): "taken" | "empty" {
 }
 
 /**
- * Applies the same rule to the history. Call the result for each step in order, with its highest
- * motion and its count of people. It returns undefined for a step that has neither.
+ * Returns a function that tells whether a room was "taken" or "empty" during one step (time slot)
+ * of its history. Call it for each step in order, with the step's highest motion value and its
+ * count of people. It returns undefined for a step that has neither.
  *
  * `recountedAtMs` is when a sensor that sees the whole room, such as a camera, last reported. Leave
  * it out for a door counter, which repeats its total even if it has missed someone leaving.
@@ -88,7 +92,10 @@ export function pastOccupancy(halfLifeMs: Millis) {
 
 interface OccupancyOptions {
   readonly room: string;
-  /** The count of the room's doors. Undefined without a door counter. */
+  /**
+   * The combined count of the room's door counters, if it has any. `net` is people in minus people
+   * out, `quietMs` is the time since the last passage, and `origins` are the counters' Pis.
+   */
   readonly fold: DoorFold | undefined;
   readonly halfLifeMs: Millis;
   readonly nowMs: Millis;
@@ -149,15 +156,16 @@ export function timeSinceMotion(motions: readonly ReadingView[]): Millis | undef
     // A radar reports once, and then stays on while somebody sits still.
     if (value === true) return [0];
 
-    // Add the time since the reading was last confirmed to the time without motion until then.
+    // `stillMs` is how long there had been no motion when the reading was last confirmed. That
+    // confirmation was `ageMs - heldMs` ago.
     return stillMs === undefined ? [] : [ageMs - heldMs + stillMs];
   });
   return ages.length === 0 ? undefined : Math.min(...ages);
 }
 
 /**
- * Returns the silent nodes that haven't been replaced. A Pi counts as replaced if a node that isn't
- * silent has the same name.
+ * Returns the Pis that have been offline for so long that their values don't count ("silent"), and
+ * that haven't been replaced. A Pi counts as replaced if one that isn't silent has the same name.
  */
 export function lostNodes(replica: Replica, self: NodeId, nowMs: Millis): ReadonlySet<NodeId> {
   const silent = new Set(silentNodes(replica, self, nowMs));
@@ -172,6 +180,7 @@ export function lostNodes(replica: Replica, self: NodeId, nowMs: Millis): Readon
   return new Set([...silent].filter(isLost));
 }
 
+/** `isRuledOut` means that the sensor is set not to count for its room. */
 function detectsPeople({ kind, isRuledOut }: ReadingView): boolean {
   return !isRuledOut && (kind === "motion" || kind === "count");
 }

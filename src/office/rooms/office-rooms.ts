@@ -30,6 +30,10 @@ import type { KnownRoom, ReadingView, RoomView } from "./views.ts";
 /** The tables that determine the names and places of rooms. */
 const DETAIL_TABLES = [roomTable, configuredRoomsTable];
 
+/**
+ * Maps room keys to labels, cached for each list of rooms. A room only has a label, such as
+ * "Kitchen (Boston)", if another room has the same name.
+ */
 const labelsIn = oncePer(
   (rooms: readonly KnownRoom[]) =>
     new Map(rooms.flatMap(({ room, label }) => (label === undefined ? [] : [[room, label]]))),
@@ -42,7 +46,9 @@ export class Rooms implements Service {
   private readonly nodes: Nodes;
   private readonly ruleRooms = new RuleRooms(this);
   /**
-   * The order of each room's Pis, its rules and its details. Cached until an entry changes them.
+   * The inputs for computing rooms that rarely change: the order in which each room's Pis joined
+   * (`arrivals`), how its sensors are combined (`rules`), and its name and place (`details`). They
+   * are cached until that order or one of the `DETAIL_TABLES` changes.
    */
   private setup: Pick<OfficeNow, "arrivals" | "rules" | "details"> | undefined;
 
@@ -55,17 +61,20 @@ export class Rooms implements Service {
       for (const { origin, key } of entries) {
         if (DETAIL_TABLES.some((table) => table.isChangedBy(key))) this.setup = undefined;
 
+        // Keep the index of each Pi's latest readings up to date.
         const node = hasReadings(key) ? replica.state(origin) : undefined;
         if (node !== undefined) this.current.index.update(node);
       }
     });
 
+    // `run` registers a service, so that it starts and stops with the node.
     const { naming } = this.nodes;
     this.targets = new Targets(context, this.nodes.time);
     this.directory = run(new RoomDirectory(context));
 
     const doors = new DoorCounter(context, {
       naming,
+      // This is a random ID for this run of the process.
       run: context.boot,
       readingsIn: (room) => this.readingsIn(room),
       get resetMinute() {
@@ -98,7 +107,10 @@ export class Rooms implements Service {
     return label ?? this.currentSetup().details.get(room)?.name ?? nameOfRoomKey(room);
   }
 
-  /** Returns the office's rules, each with the key of its room. */
+  /**
+   * Returns the automation and alert rules from the office's settings, each with the key of its
+   * room. They are unrelated to `ruleOf`.
+   */
   rules(): readonly Rule[] {
     return this.ruleRooms.resolve(this.context.use(settingsFeature).now.rules);
   }
@@ -132,20 +144,20 @@ export class Rooms implements Service {
 
   /** Returns the latest readings of every sensor in the mesh, newest first. */
   readings(): readonly ReadingView[] {
-    return this.current.readings(this.now());
+    return this.current.readings(this.currentInputs());
   }
 
   /** Returns the latest readings in these rooms, newest first. */
   readingsIn(...rooms: readonly string[]): readonly ReadingView[] {
     const { byRoom } = this.current.index.layout();
     const samples = new Set(rooms.flatMap((room) => byRoom.get(room) ?? []));
-    const readings = this.current.readings(this.now(), (sample) => samples.has(sample));
+    const readings = this.current.readings(this.currentInputs(), (sample) => samples.has(sample));
     return readings.filter(({ room }) => rooms.includes(room));
   }
 
   /** Returns the latest readings of the device with this ID, newest first. */
   readingsOf(device: string): readonly ReadingView[] {
-    return this.current.readings(this.now(), ({ deviceId }) => deviceId === device);
+    return this.current.readings(this.currentInputs(), ({ deviceId }) => deviceId === device);
   }
 
   /** Returns the rule for combining a room's sensors of one kind. */
@@ -166,10 +178,10 @@ export class Rooms implements Service {
 
   private viewsOf(rooms: readonly KnownRoom[]): readonly RoomView[] {
     const keys = rooms.map(({ room }) => room);
-    return this.current.views(keys, { ...this.now(), labels: labelsIn(this.known()) });
+    return this.current.views(keys, { ...this.currentInputs(), labels: labelsIn(this.known()) });
   }
 
-  private now(): OfficeNow {
+  private currentInputs(): OfficeNow {
     const { self, clock, use } = this.context;
     return {
       self,

@@ -37,6 +37,8 @@ export const roomOperations: readonly Operation<Rooms>[] = [
     returns: list(readingSchema),
     answers: { 200: "The matching readings.", ...PLACE_ANSWERS },
     run: ({ query: { kind, node, device, ...place }, context }, rooms) => {
+      // `selected` is undefined if the query names no place. If it selects just one room, we only
+      // look up that room's readings.
       const selected = selectRooms(place, context);
       const [onlyRoom] = selected?.size === 1 ? selected : [];
       const nodes = node === undefined ? [] : context.use(nodesFeature).list();
@@ -68,11 +70,11 @@ function checkRooms(changes: readonly Change[], rooms: Rooms): void {
 
     const old = before.get(room);
     const wanted = { room, ...value };
-    const isUnchanged =
+    const hasSameNameAndPlace =
       old !== undefined &&
       plainName(old) === plainName(wanted) &&
       PLACE_FIELDS.every((field) => old[field] === wanted[field]);
-    if (!isUnchanged) checkNameIsFree(wanted, after);
+    if (!hasSameNameAndPlace) checkNameIsFree(wanted, after);
   }
 }
 

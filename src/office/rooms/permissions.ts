@@ -19,13 +19,21 @@ export function reachesRoom(rights: Rights, room: string, replica: Replica): boo
   return placesOf(replica, room).some((place) => reachesPlace(rights, { ...place, room }));
 }
 
+/**
+ * Each callback returns whether a requester may make a change to its table. An undefined `value`
+ * would delete the row, which neither visitors nor these tokens may do.
+ */
 export const roomPermissions = [
+  // A token can set any target. A visitor is limited to certain kinds and ranges
+  // (`isVisitorTarget`).
   permission(targetTable, ({ key, value }, requester, replica) => {
     if (value === undefined || !mayUseRoom(requester, key.room, replica)) return false;
     return requester.kind === "token" || isVisitorTarget(key.kind, value.value);
   }),
 
-  // These settings are permanent, whereas a visitor's change to a thermostat must end at midnight.
+  // Visitors can't change a thermostat's settings, because those are permanent, and a visitor's
+  // change must end at midnight. A token can change all of them except `hours` and
+  // `standby_offset`.
   permission(thermostatTable, ({ key, value }, requester, replica) => {
     if (value === undefined || key.field === "hours" || key.field === "standby_offset")
       return false;
@@ -33,7 +41,10 @@ export const roomPermissions = [
   }),
 ];
 
-/** Returns the place that an administrator gave a room, or else the places in the Pis' files. */
+/**
+ * Returns the floor and building that an administrator gave a room. Otherwise, it returns those
+ * from each Pi's configuration file that mentions the room.
+ */
 function placesOf(replica: Replica, room: string) {
   const stored = roomTable.get(replica, room);
   if (stored !== undefined) return [stored];

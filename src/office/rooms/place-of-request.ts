@@ -29,7 +29,9 @@ export function findRooms({ room, floor, building }: PlaceQuery, rooms: Rooms): 
   if (room === undefined) return keys;
   if ((floor ?? building) === undefined) return [knownRoom(room, rooms)];
 
-  // The floor or building tells apart rooms that have the same name.
+  // The floor or building tells apart rooms that have the same name. If no candidate matches,
+  // `knownRoom` searches the whole office. It throws for an unknown room, whereas a room that
+  // exists elsewhere gives an empty list.
   const wanted = findRoom(room, candidates) ?? knownRoom(room, rooms);
   return keys.filter((key) => key === wanted);
 }
@@ -58,6 +60,7 @@ export function findBuilding(name: string, rooms: readonly KnownRoom[]): string 
   throw new Refused(404, refusal("building-unknown", { name, buildings: buildings.join(", ") }));
 }
 
+/** Like `findBuilding`, but doesn't throw. `roomKey` is only used to normalise the names. */
 export function buildingCalled(name: string, rooms: readonly KnownRoom[]): string | undefined {
   return buildingsIn(rooms).find((building) => roomKey(building) === roomKey(name));
 }

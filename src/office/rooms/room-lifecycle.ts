@@ -53,8 +53,11 @@ export interface RoomChanges {
 const NAMED_MAX = 20;
 
 /**
- * Returns the rooms that are kept even when they contain nothing, and the deleted rooms. The result
- * is also a new object when a Pi is moved, which invalidates the caches that depend on it.
+ * Returns the rooms that are stored explicitly, and so are remembered even when they are empty
+ * (`kept`), and those that are marked as deleted.
+ *
+ * `ofTables` caches the result until one of the listed tables changes. `piTable` isn't read here.
+ * It is listed so that moving a Pi also invalidates the caches that depend on this result.
  */
 export const recordedRooms = ofTables([roomTable, keptRoomTable, piTable], (replica) => {
   const rows = roomTable.rows(replica);
@@ -135,14 +138,17 @@ export function newRoomKey(name: string, place: RoomPlace, rooms: KnownRooms): s
   const taken = new Set(rooms.known().map(({ room }) => room));
   const storedRoom = (key: string) => roomTable.get(replica, key);
   const isFree = (key: string) => !taken.has(key) && !contradicts(storedRoom(key) ?? {}, place);
+  // `freeKey` returns the first of `kitchen`, `kitchen-floor-2`, `kitchen-2` and so on that passes
+  // the test.
   const key = freeKey(name, place, isFree);
 
-  // Unreachable Pis may be giving the same key to a room on another floor. In that case, skip the
-  // plain key in favour of one that includes the floor.
+  // During a partition, the other side may be giving the key `kitchen` to a room on another floor.
+  // We therefore skip to `kitchen-floor-2`, provided that our room has a floor, and that the plain
+  // key is new rather than inherited from a deleted room.
   const isPartitioned = unreachedNodes(replica, self, clock.monotonicMs()).length > 0;
   const plainKey = freeKey(name, place, () => true);
-  const lacksFloor = key === plainKey;
-  if (!place.floor || !isPartitioned || !lacksFloor || storedRoom(key) !== undefined) return key;
+  const isPlainKey = key === plainKey;
+  if (!place.floor || !isPartitioned || !isPlainKey || storedRoom(key) !== undefined) return key;
 
   return freeKey(name, place, (other) => other !== key && isFree(other));
 }
@@ -209,8 +215,9 @@ function ruleRemovals(room: string, { context }: KnownRooms): Change[] {
 }
 
 /**
- * Returns the changes that delete a room's position on the floor plan, and every row of an LWW map
- * whose key has this room as its `room`.
+ * Returns the changes that delete a room's data, such as its targets, from all editable tables (LWW
+ * maps). The floor plan's `placeTable` uses the room itself as its key, whereas the other tables
+ * have a `room` field in their keys.
  */
 function clearingChanges(room: string, { context }: KnownRooms): Change[] {
   const { replica, mesh } = context;

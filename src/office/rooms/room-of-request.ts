@@ -24,6 +24,7 @@ export function knownRoom(text: string, rooms: Pick<Rooms, "known" | "isDeleted"
   const found = findRoom(text, allRooms);
   if (found !== undefined) return found;
 
+  // `findRoom` also finds nothing if several rooms have the name. That case has its own error.
   checkNameIsUnambiguous(text, allRooms);
 
   const matches = new RoomFinder(allRooms).match(wordsOf(text)).slice(0, LISTED_MAX);
@@ -86,6 +87,7 @@ export function knownOrNewRoom(text: string, rooms: Rooms): string {
 
   // The name differs from the text if the text includes a place, as in "Kitchen, floor 3".
   if (name !== text) checkNameIsFree({ room: key, name, ...place }, known);
+  // Save the name and the place, unless the text already is the key.
   if (key !== text) rooms.directory.name(key, { name, ...place });
   return key;
 }

@@ -106,7 +106,7 @@ export function combinedValue<T>(
   const { combine } = KINDS[kind];
   if (combine === "median") return median(values);
 
-  // Booleans are 1 and 0, so the highest value is 1 if any sensor says yes.
+  // "any" takes the highest value. Booleans are 1 and 0, so that is 1 if any sensor says yes.
   return combine === "any" ? Math.max(...values) : Math.min(...values);
 }
 
@@ -126,6 +126,7 @@ function byRank({ nodes }: RoomRule, sensors: readonly SensorValue[]) {
 
 /** Returns the median. As a side effect, this sorts `values` in place. */
 function median(values: number[]): number {
+  // A long list is sorted here, and the loop below then finds nothing to move.
   if (values.length > INSERTION_SORT_MAX) values.sort((left, right) => left - right);
   // Insertion sort is several times as fast as `sort` for a few values, which matters because a
   // report calls this for every minute.

@@ -12,7 +12,11 @@ export const STATE_REASONS = [
   "no-source",
 ] as const;
 
-/** Two fields of a room's document. `roomSchema` describes them. */
+/**
+ * The state as the API returns it. An unused room that can't be booked is "empty" instead of
+ * "free". "nobody-came" means that a booked room isn't being used, and "no-source" that the room
+ * has neither occupancy sensors nor a calendar.
+ */
 interface RoomState {
   readonly state: (typeof ROOM_STATES)[number];
   readonly state_reason: (typeof STATE_REASONS)[number] | null;

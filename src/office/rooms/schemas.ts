@@ -1,5 +1,5 @@
-// The API documents and request bodies for readings, targets, rooms and floor plans, and the
-// functions that turn views into those documents.
+// The API documents and request bodies for readings, targets, rooms and floor plans. This file also
+// converts "views", which are the objects that the server uses internally, into those documents.
 
 import * as v from "valibot";
 import { oncePer } from "#base/once-per";
@@ -70,7 +70,10 @@ export type ReadingDocument = v.InferOutput<typeof readingSchema>;
 
 const NAME_RULE = 'can only contain lower-case letters, digits, "-", "_" and "."';
 
-/** One reading for a `push` sensor, after it has been converted to the standard form. */
+/**
+ * One reading that a script has sent for a `push` sensor, after the flexible input of `pushSchema`
+ * has been reduced to one kind and one value.
+ */
 export const standardPush = v.pipe(
   v.strictObject({
     sensor: name(`The ID or name of a device ${NAME_RULE}.`),
@@ -123,10 +126,11 @@ export function readingDocument(reading: ReadingView): ReadingDocument {
 }
 
 /**
- * Returns the JSON of a reading in two cached parts, before and after its age. The pattern can't
- * match inside a string value, because quotes are escaped there.
+ * Returns the JSON of a reading in two parts: up to `"age_s":`, and after the number that follows.
+ * The parts are cached for each reading. The pattern can't match inside a string value, because
+ * quotes are escaped there.
  */
-const partsOf = oncePer((reading: ReadingView) =>
+const jsonAroundAge = oncePer((reading: ReadingView) =>
   visibleJson(readingDocument(reading)).split(/(?<="age_s":)[^,}]+/),
 );
 
@@ -134,7 +138,7 @@ const partsOf = oncePer((reading: ReadingView) =>
 export function readingsJson(readings: readonly ReadingView[]): string {
   let text = "[";
   for (const reading of readings) {
-    const [before, after] = partsOf(reading);
+    const [before, after] = jsonAroundAge(reading);
     if (text.length > 1) text += ",";
     text += before;
     text += seconds(reading.ageMs);
@@ -354,9 +358,9 @@ function likelihoodDocument(likelihood: number | undefined): number | null {
   return likelihood === undefined ? null : Math.round(likelihood * 100) / 100;
 }
 
-const share = v.pipe(v.number(), v.minValue(0), v.maxValue(1));
+const fraction = v.pipe(v.number(), v.minValue(0), v.maxValue(1));
 /** A room's position, as fractions of the width and height of its floor plan picture. */
-export const placeSchema = v.strictObject({ x: share, y: share });
+export const placeSchema = v.strictObject({ x: fraction, y: fraction });
 export type PlanPlace = v.InferOutput<typeof placeSchema>;
 
 export const planPictureSchema = v.object({

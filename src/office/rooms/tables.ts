@@ -1,4 +1,8 @@
 // The replicated tables of the `rooms` feature: targets, room details, door counts and floor plans.
+//
+// Any Pi can edit the rows of an `lwwMap`, and the last write wins. With `hasFields`, that is
+// decided for each field. In a `singleWriterTable`, each Pi writes its own rows. `log` sets the
+// detail in the audit log, and `lists` names the live lists that dashboards receive again.
 
 import * as v from "valibot";
 import { many, nested, optional, record, text, uint } from "#base/bytes/tlv";
@@ -88,8 +92,9 @@ export const keptRoomTable = lwwMap({
 });
 
 /**
- * The key of the room that a Pi was in when an administrator edited that room. The Pi then stays
- * there, although its file still has the former name or place (`identity/room-of-file.ts`).
+ * The key of the room that a Pi was in when an administrator edited that room. If "Lab" is renamed
+ * to "Workshop", this keeps the Pi in that room, although its configuration file still says "Lab".
+ * See `identity/room-of-file.ts`.
  */
 export const confirmedRoomTable = lwwMap({
   name: "confirmed-room",
@@ -130,7 +135,10 @@ export const passagesTable = singleWriterTable({
   record: record({
     ins: uint(1),
     outs: uint(2),
-    /** The ID of the run that counted, so that a process can tell its totals from earlier ones. */
+    /**
+     * Identifies the process that counted, so that it can tell its totals from those before a
+     * restart.
+     */
     run: text(3, 64),
     /** Time since the last passage when this was written. Missing if there was none. */
     quietMs: optional(uint(4)),
@@ -144,7 +152,10 @@ export const passagesTable = singleWriterTable({
 export const DOORS_MAX = 64;
 const totalsOfNode = record({ origin: nodeIdField(1), plus: uint(2), minus: uint(3) });
 
-/** The totals at which a room's count starts again (`doors.ts`). */
+/**
+ * The door totals only ever grow. To reset a room's count of people, a Pi stores every node's
+ * totals here, and only later passages are counted (`doors.ts`).
+ */
 export const resetTable = singleWriterTable({
   name: "reset",
   key: nameKey,

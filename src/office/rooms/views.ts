@@ -25,15 +25,15 @@ export interface ReadingView {
   /** The time since its measurement, by this node's own monotonic clock. */
   readonly ageMs: Millis;
   /**
-   * The part of `ageMs` for which a Pi has confirmed that the value was still valid, because the
-   * device was still alive.
+   * Set if a Pi has republished an unchanged value because its device was still alive. It is the
+   * time from the measurement until then, and is included in `ageMs`.
    */
   readonly heldMs?: Millis;
   /** No actuator follows a stale reading, and a room only shows one if it has no other value. */
   readonly stale: boolean;
   /**
-   * When a stale value became stale, on this node's monotonic clock. If the only reason so far is
-   * that its Pi is offline, this is the time at which the value will be too old as well.
+   * When a stale value became stale, on this node's monotonic clock. If it is only stale because
+   * its Pi is offline, this is the future time at which it will also be too old.
    */
   readonly staleSinceMs?: Millis;
   /** Set if the reading is stale, but that isn't a problem because no newer one is overdue. */
@@ -67,8 +67,9 @@ export interface OccupancyView {
 }
 
 /**
- * A target. If people set it at the same time on both sides of a network partition, `concurrent`
- * has the other values. `targetSchema` describes the fields.
+ * The value that a room should have, such as its temperature, and who set it on which Pi. If people
+ * set it at the same time on both sides of a network partition, `concurrent` has the other values.
+ * `targetSchema` describes all fields.
  */
 export interface TargetView<Value = number | boolean> {
   readonly room: string;
@@ -78,10 +79,13 @@ export interface TargetView<Value = number | boolean> {
   readonly node: NodeId | null;
   readonly node_name: string | null;
   readonly who: string;
+  /** The owner of the phone from which a visitor set the target. */
   readonly phone_of?: string;
   readonly anonymous?: true;
   readonly visitor: boolean;
+  /** Whether the value is the thermostat's comfort temperature. */
   readonly comfort: boolean;
+  /** The target before this change, or null if there was none. */
   readonly undo: number | boolean | null;
   readonly at: string;
   readonly concurrent: readonly {

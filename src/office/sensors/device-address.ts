@@ -16,8 +16,10 @@ export function deviceAddress(
   mac: string,
   config: { readonly platform: string; readonly password?: string },
 ) {
-  const announced = wifi.addressOf(mac, config);
+  const mdnsAddress = wifi.addressOf(mac, config);
   const hosts = use(networkFeature).list();
-  const seen = hosts.find((host) => host.mac === mac)?.ips.find((ip) => !ip.includes(":"));
-  return announced && seen ? pick(random, [announced, seen]) : (announced ?? seen);
+  const mappedIpv4 = hosts.find((host) => host.mac === mac)?.ips.find((ip) => !ip.includes(":"));
+  return mdnsAddress && mappedIpv4
+    ? pick(random, [mdnsAddress, mappedIpv4])
+    : (mdnsAddress ?? mappedIpv4);
 }

@@ -45,6 +45,7 @@ const LOOKING_MS = 30 * SECOND_MS;
 const SCAN_MS_MAX = 30 * SECOND_MS;
 
 const scanTimedOut = () => diagnose("found-bus-hangs");
+/** Returns a row for each Pi that has requested a scan. It is cached until the table changes. */
 const lookingPis = ofTables([lookingTable], (replica) => lookingTable.rows(replica));
 const loadScan = () => import("#firmware-bridge/sensors/scan/scan");
 
@@ -59,7 +60,7 @@ export interface DiscoverySource {
 
 export class DeviceDiscovery implements Service {
   private state: "waiting" | "discovering" | "stopped" = "waiting";
-  private discoveredMs: Millis = Number.NEGATIVE_INFINITY;
+  private lastRoundEndedMs: Millis = Number.NEGATIVE_INFINITY;
   private lookingEndsMs: Millis | undefined;
 
   constructor(
@@ -71,6 +72,8 @@ export class DeviceDiscovery implements Service {
   ) {}
 
   start(): void {
+    // A Pi that has just joined first waits for the office's data, because it has to know its
+    // room's devices before it adds thermometers.
     const firstSync = new FirstSync(this.context);
     const poll = () => {
       if (firstSync.isDone()) this.discoverIfDue();
@@ -83,7 +86,10 @@ export class DeviceDiscovery implements Service {
     this.state = "stopped";
   }
 
-  /** Makes all Pis scan more often for a while, and publish values. */
+  /**
+   * Makes all Pis scan more often for a while, and publish values. They do so for as long as this
+   * Pi's single row exists in the replicated `lookingTable`.
+   */
   look(): void {
     const { context } = this;
     if (this.lookingEndsMs === undefined) lookingTable.set(context, ONLY, { isLooking: 1 });
@@ -105,7 +111,7 @@ export class DeviceDiscovery implements Service {
 
     const isLooking = lookingPis(replica).some(({ origin }) => devices.workingPis().has(origin));
     const mode = isLooking ? "looking" : "idle";
-    if (this.state !== "waiting" || clock.monotonicMs() - this.discoveredMs < PAUSE_MS[mode])
+    if (this.state !== "waiting" || clock.monotonicMs() - this.lastRoundEndedMs < PAUSE_MS[mode])
       return;
 
     this.state = "discovering";
@@ -114,7 +120,7 @@ export class DeviceDiscovery implements Service {
         log.write("warn", "the search for new devices failed", { reason: messageOf(error) }),
       )
       .finally(() => {
-        this.discoveredMs = clock.monotonicMs();
+        this.lastRoundEndedMs = clock.monotonicMs();
         if (this.state === "discovering") this.state = "waiting";
       });
   }
@@ -137,6 +143,7 @@ export class DeviceDiscovery implements Service {
   private async scan(mode: keyof typeof PAUSE_MS): Promise<readonly DiscoveredDevice[]> {
     const { timers, self } = this.context;
     const { scanSensors } = await loadScan();
+    // The scan must leave alone the I2C chips that this Pi's devices are using.
     const inUse = this.devices.served().flatMap(({ config }) => ("i2cBus" in config ? config : []));
     const scanning = scanSensors(this.hardware, timers, inUse);
     const scan = await withDeadline(timers, SCAN_MS_MAX, scanning, scanTimedOut).catch(
@@ -150,6 +157,7 @@ export class DeviceDiscovery implements Service {
       if (discovered === undefined) continue;
       if (discovered.isAutomatic === 1 && isThermometer(found)) thermometers.push(discovered);
 
+      // Only measure a chip that was identified for certain, as another chip might switch a relay.
       const mayMeasure = mode === "looking" && found.isCertain;
       discoveredDevices.push(
         mayMeasure ? { ...discovered, values: await this.measure(discovered) } : discovered,
@@ -175,6 +183,7 @@ export class DeviceDiscovery implements Service {
     if (!isFree || discovered.device?.role !== "sensor" || this.state === "stopped") return [];
 
     const values = measureOnce(discovered.device.config, { ...context, hardware });
+    // Keep sensors from opening the chip until this measurement is over.
     this.sensors.waitFor(values);
     return (await values).slice(0, VALUES_MAX);
   }
@@ -184,6 +193,7 @@ export class DeviceDiscovery implements Service {
     const { context } = this;
     const { replica, self } = context;
     const devices = [...officeDevices(replica).values()];
+    // `usedBy` returns a test for whether one of these devices uses the discovered hardware.
     const isAdopted = usedBy(devices.filter((device) => device.isAdopted));
     const isAutomatic = usedBy(devices.filter((device) => !device.isAdopted));
 

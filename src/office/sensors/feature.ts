@@ -23,8 +23,10 @@ import { WifiDiscovery } from "./wireless/wifi-discovery.ts";
 
 interface RunningSensors {
   readonly sensors: Sensors;
+  /** The sensors whose readings are sent to the API, for example by a script. */
   readonly pushed: PushedSensors;
   readonly discovery: DeviceDiscovery;
+  /** Shows the last message of an MQTT topic while someone is setting up a sensor. */
   readonly previews: TopicPreviews;
   /** Returns the likely current address of the device with a given MAC address. */
   readonly addressOf: WifiDiscovery["addressOf"];
@@ -34,6 +36,7 @@ export const sensorsFeature: Feature<RunningSensors> = {
   tag: "Devices",
   operations: discoveryOperations,
   create(context) {
+    // `run` registers a service and returns it. Services start in that order, and stop in reverse.
     const { run, use } = context;
     const devices = use(devicesFeature);
     const hardware = context.hardware ?? createHardware(context.timers);
@@ -48,6 +51,8 @@ export const sensorsFeature: Feature<RunningSensors> = {
     const discovery = run(new DeviceDiscovery(context, devices, sensors, hardware, sources));
     run(bluetooth);
 
+    // Tell the other Pis how well this Pi receives each wireless sensor, so that they can agree on
+    // which of them listen to it.
     const statusOf = (id: string) => sensors.statusOf(id);
     run(new HeardPublisher(devices, { role: "sensor", statusOf, bluetooth }));
     const pushed = run(new PushedSensors(devices, sensors));

@@ -25,6 +25,8 @@ function findLeakState({ replica }: NodeContext, sensor: string) {
     return { origin, value, changedMs, stampMs: entry.stamp.wallMs };
   });
 
+  // Sort by `changedMs`, with wet counting as later in a tie. Equal states are ordered by when they
+  // were written.
   states.sort(
     (left, right) =>
       compareLeakStates(left, right) ||
@@ -50,7 +52,10 @@ export function contradictsLeakState(
   return latestValue !== value;
 }
 
-/** A cached state can start a leak that began while all Pis were off, but it can never end one. */
+/**
+ * Whether a reading may replace the latest state. A stale reading never may. A cached one can
+ * report a leak that began while all Pis were off, but it can never end a leak.
+ */
 export function mayChangeLeakState({ value, everyMs, isCached }: Reading): boolean {
   const isWet = value !== 0;
   return everyMs > 0 && (isWet || !isCached);
@@ -59,6 +64,7 @@ export function mayChangeLeakState({ value, everyMs, isCached }: Reading): boole
 /** Returns the `changedMs` for a leak reading that this Pi is about to write. */
 export function stampLeakState(context: NodeContext, reading: Reading): Millis {
   const { value, changedMs = 0 } = findLeakState(context, reading.sensor) ?? {};
+  // Repeating the latest state isn't a change, so it keeps that state's stamp.
   const isRepeat = reading.isCached || reading.everyMs === 0;
   if (isRepeat && value === reading.value) return changedMs;
 

@@ -1,8 +1,10 @@
-// Decides whether a thermometer that a Pi has just found may count for the Pi's room.
+// Decides whether a thermometer that a Pi has just found may count for the temperature of the Pi's
+// room.
 //
 // The Pi can't tell whether the thermometer is on a wall or in a fridge. If the room already has a
-// thermometer, the new one therefore waits for an administrator. The Pi decides this once, and
-// stores the result with the discovered device, so it holds whatever happens to the first one.
+// thermometer, the new one therefore waits for an administrator to confirm it. The Pi decides this
+// once, and stores the result with the discovered device, so it holds even if the older thermometer
+// later fails or is removed.
 
 import { type Millis, SECOND_MS } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
@@ -19,6 +21,7 @@ const QUIET_MS = 3 * SECOND_MS;
 
 /** Tells when a Pi that has just joined knows enough about its room to add thermometers. */
 export class FirstSync {
+  /** While waiting, the number of other Pis that are known, and when that number last changed. */
   private progress: "done" | { readonly pis: number; readonly sinceMs: Millis };
 
   constructor(private readonly context: FeatureContext) {
@@ -47,24 +50,27 @@ export class FirstSync {
   }
 }
 
-/** Returns the IDs of those automatic `thermometers` from one scan that have to be confirmed. */
+/**
+ * Returns the IDs of the `thermometers` that an administrator has to confirm. They all come from
+ * one scan, and the Pi would otherwise use them automatically.
+ */
 export function unconfirmedAmong(
   thermometers: readonly DiscoveredDevice[],
   devices: Devices,
   room: string,
 ): ReadonlySet<string> {
   const { replica, self } = devices.context;
-  const published = allDiscovered(replica).filter(({ isAutomatic }) => isAutomatic === 1);
-  const isAdopted = usedBy(
+  const foundEarlier = allDiscovered(replica).filter(({ isAutomatic }) => isAutomatic === 1);
+  const wasAddedByHand = usedBy(
     [...officeDevices(replica).values()].filter((device) => device.isAdopted),
   );
   const isNew = (found: DiscoveredDevice) =>
-    !isAdopted(found) && !published.some(({ id, pi }) => id === found.id && pi === self);
+    !wasAddedByHand(found) && !foundEarlier.some(({ id, pi }) => id === found.id && pi === self);
   const hasNewChip = thermometers.some((found) => isNew(found) && !isProbe(found));
 
   const unconfirmed = thermometers.filter((found) => {
-    // This includes a probe that was moved here from another Pi.
-    if (published.some(({ id, isUnconfirmed }) => id === found.id && isUnconfirmed)) return true;
+    // An earlier decision stands, even for a probe that was moved here from another Pi.
+    if (foundEarlier.some(({ id, isUnconfirmed }) => id === found.id && isUnconfirmed)) return true;
     if (!isNew(found)) return false;
 
     // If both appear at once, the chip is more likely to measure the air than a probe on a cable.

@@ -61,7 +61,8 @@ export const discoveryOperations: readonly Operation<Finders>[] = [
       204: "All Pis now scan for 30 seconds. Get the results from GET /v1/discovered-devices.",
     },
     run: ({ caller }, { discovery }) => {
-      // The Devices page repeats this request while it is open, which only extends the scan.
+      // `look` starts a scan, or extends the running one. The Devices page repeats this request
+      // while it is open, so only the first request is recorded in the audit log.
       if (!discovery.hasRequestedScan()) caller.record("scan");
       discovery.look();
     },
@@ -112,6 +113,7 @@ function discoveredDocuments(devices: Devices): readonly DiscoveredDeviceDocumen
   const existing = officeDevices(replica);
   const working = devices.workingPis();
   const isUsed = usedBy(existing.values());
+  // `UNREACHED_BROKER` marks a Pi's report that it can't reach the MQTT broker. It isn't a device.
   const unused = allDiscovered(replica)
     .filter(({ where }) => where !== UNREACHED_BROKER)
     .filter((discovered) => working.has(discovered.pi) && !isUsed(discovered));

@@ -1,8 +1,9 @@
-// Lets any Pi accept readings for any push sensor.
+// Lets any Pi accept readings for any push sensor, which is a sensor that a script sends readings
+// for.
 //
-// A script sends its readings to the office's address, so they may arrive at any Pi. That Pi opens
-// the sensor too, and publishes the readings itself. A Pi deletes its reading as soon as another Pi
-// has a newer one.
+// The script uses the office's shared address, so its readings may arrive at a Pi other than the
+// sensor's own. That Pi notes the sensor in `pushedTable`, opens it too, and publishes the readings
+// in its own row of `sampleTable`. It deletes a reading as soon as another Pi has a newer one.
 
 import type { Service } from "#base/service";
 import { isCalled } from "#base/text/readable-id";
@@ -76,6 +77,7 @@ export class PushedSensors implements Service {
   private tidy(): void {
     const { context } = this.devices;
     const ownState = context.replica.state(context.self);
+    // `pushedPis` maps sensors to the additional Pis that have accepted readings for them.
     if (pushedPis(context.replica).size === 0) return;
 
     for (const { key } of sampleTable.rowsIn(ownState)) this.dropSuperseded(key);
@@ -87,6 +89,9 @@ export class PushedSensors implements Service {
   /**
    * Deletes this Pi's readings for which another Pi has newer ones. Otherwise, an outdated reading
    * would be used again if that Pi went offline.
+   *
+   * The other reading must be newer both by its age and by its timestamp. A network partition can
+   * distort the age, and a wrong clock the timestamp.
    */
   private dropSuperseded(sensor: string): void {
     const { context } = this.devices;
@@ -120,9 +125,9 @@ export class PushedSensors implements Service {
 }
 
 /**
- * Whether another Pi's reading is newer by age, which a wrong wall clock can't affect. However, a
- * network partition makes the other reading seem younger than it is. A reading from before a
- * restart has no known age, and counts as the older one.
+ * Whether another Pi's reading was taken later, according to our own monotonic clock. That time is
+ * when its row arrived here (`heardMs`), minus the age that it states, so a delayed row seems too
+ * new. A reading from before a restart (`restored`) has no known age, and counts as the older one.
  */
 function isYounger(other: HeldEntry, ownRow: HeldEntry, reading: StoredReading): boolean {
   const otherReading = readingsIn(other.entry).find(({ kind }) => kind === reading.kind);

@@ -1,6 +1,9 @@
 // Writes the readings of this node's sensors to the replica, from where they spread to all Pis.
 // Events such as motion are written immediately, and slowly changing values are batched. Readings
 // from wireless sensors are passed on to `wireless/publisher.ts`.
+//
+// A reading's `everyMs` is the expected time until the next one, and 0 marks the value as stale.
+// The platform "push" stands for readings that scripts send to the API.
 
 import { isSlowKind, type Kind } from "#base/readings/kind";
 import type { Passage } from "#base/readings/passage";
@@ -42,7 +45,10 @@ export function holdMs(nodes: number, wallMs: Millis): Millis {
   return nodes < LARGE_OFFICE_MIN ? HOLD_MS : SECOND_MS - (Math.abs(wallMs) % SECOND_MS);
 }
 
-/** The part of `DoorCounter` that counts passages, and substitutes the room's count in readings. */
+/**
+ * Counts the people who pass through doors. For a door counter's reading, `valueToReport` returns
+ * the room's count. Other readings keep their value.
+ */
 interface Doors {
   valueToReport(reading: Reading): number;
   count(passage: Passage): void;
@@ -54,7 +60,7 @@ export class ReadingPublisher implements Service {
   /** The monotonic time at which each sensor's last motion ended, or Infinity during motion. */
   private readonly motionEndMs = new Map<string, Millis>();
   /** Readings to write, by sensor and kind. */
-  private due = new Map<string, Map<Kind, StoredReading>>();
+  private batch = new Map<string, Map<Kind, StoredReading>>();
   private cancelHold: (() => void) | undefined;
   private readonly wireless: WirelessPublisher;
 
@@ -81,7 +87,7 @@ export class ReadingPublisher implements Service {
   async stop(): Promise<void> {
     this.wireless.stop();
     await this.sensors.stop();
-    this.writeDue();
+    this.writeBatch();
   }
 
   private take(reading: Reading, sensor: Sensor): void {
@@ -90,14 +96,14 @@ export class ReadingPublisher implements Service {
     this.collect(reading, sensor);
     if (canWait(sensor, reading)) this.cancelHold ??= this.hold();
     // A sensor reports its kinds one after another. Waiting for a microtask writes them together.
-    else void Promise.resolve().then(() => this.writeDue());
+    else void Promise.resolve().then(() => this.writeBatch());
   }
 
   /** Writes the readings later. Returns a function that cancels this. */
   private hold(): () => void {
     const { replica, clock, timers } = this.context;
     const nodes = [...replica.origins()].length;
-    return timers.set(holdMs(nodes, clock.wallMs()), () => this.writeDue());
+    return timers.set(holdMs(nodes, clock.wallMs()), () => this.writeBatch());
   }
 
   /**
@@ -115,9 +121,13 @@ export class ReadingPublisher implements Service {
       const id = deviceOfSensor(sensor);
       const room = rooms.get(id);
       if (room === undefined) {
+        // This Pi doesn't serve the device. We only delete the readings if it just did, or if an
+        // administrator once added ("adopted") the device. A radio sensor's readings always stay,
+        // because they count no matter which Pi wrote them.
         const isGone = formerRooms.has(id) || wasEverAdopted(context.replica, id);
         if (!isGone || isHeardByRadio(allDevices.get(id))) continue;
 
+        // If this entry has a leak sensor's latest state, deleting it would lose that state.
         const isNeeded =
           isWirelessSensor(allDevices.get(id)) && hasLatestLeakState(context, sensor);
         if (!isNeeded) sampleTable.delete(context, sensor);
@@ -129,7 +139,7 @@ export class ReadingPublisher implements Service {
       // Readings for a room that a script named have the key `ID.ROOM`, and stay in that room.
       if (!hasMoved || sensor === `${id}.${formerRoom}`) continue;
 
-      this.writeDue();
+      this.writeBatch();
       const moved = lastReadings(context, sensor)
         .filter((reading) => reading.room === formerRoom)
         .map((reading) => ({ ...reading, room }));
@@ -140,13 +150,14 @@ export class ReadingPublisher implements Service {
   /** Adds a reading to the batch. If it would overwrite another, the batch is written first. */
   private collect(reading: Reading, { platform }: Sensor): void {
     const { sensor, kind } = reading;
-    if (this.due.get(sensor)?.has(kind)) this.writeDue();
-    const readings = this.due.get(sensor) ?? new Map<Kind, StoredReading>();
-    this.due.set(sensor, readings);
+    if (this.batch.get(sensor)?.has(kind)) this.writeBatch();
+    const readings = this.batch.get(sensor) ?? new Map<Kind, StoredReading>();
+    this.batch.set(sensor, readings);
 
     const reported = { ...reading, value: this.doors.valueToReport(reading) };
-    const stored = storedReading(this.context, reported, this.stillMs(reading));
-    // A script may send each state to a different Pi.
+    const stored = storedReading(this.context, reported, this.trackMotion(reading));
+    // A script may send "wet" to one Pi and "dry" to another. `changedMs` tells which is the
+    // latest.
     const needsOrder = kind === "leak" && platform === "push";
     readings.set(
       kind,
@@ -154,12 +165,12 @@ export class ReadingPublisher implements Service {
     );
   }
 
-  private writeDue(): void {
+  private writeBatch(): void {
     this.cancelHold?.();
     this.cancelHold = undefined;
 
-    const { due } = this;
-    this.due = new Map();
+    const { batch: due } = this;
+    this.batch = new Map();
     for (const [sensor, readings] of due)
       writeReadings(this.context, sensor, [...readings.values()]);
   }
@@ -168,7 +179,7 @@ export class ReadingPublisher implements Service {
    * Tracks a motion sensor, and returns the time since its last motion ended. Returns undefined
    * during motion, or if there hasn't been any.
    */
-  private stillMs({ sensor, kind, value, everyMs }: Reading): Millis | undefined {
+  private trackMotion({ sensor, kind, value, everyMs }: Reading): Millis | undefined {
     if (kind !== "motion") return undefined;
 
     const nowMs = this.context.clock.monotonicMs();
@@ -183,8 +194,7 @@ export class ReadingPublisher implements Service {
 
 /**
  * Whether a reading may be batched. Motion, contacts and stale values can't wait. Neither can
- * pushed readings, because a script may read them back immediately. A stale value has an `everyMs`
- * of 0.
+ * pushed readings, because a script may read them back immediately.
  */
 function canWait({ platform }: Sensor, { kind, everyMs }: Reading): boolean {
   return platform !== "push" && isSlowKind(kind) && everyMs > 0;

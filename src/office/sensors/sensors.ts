@@ -63,9 +63,9 @@ export class Sensors implements Service {
   }
 
   start(): void {
-    this.devices.onChange(() => this.followDevices());
+    this.devices.onChange(() => this.syncDriversWithDevices());
     this.devices.every(SECOND_MS, () => this.writeProblems());
-    this.followDevices();
+    this.syncDriversWithDevices();
   }
 
   stop(): Promise<void> {
@@ -200,7 +200,7 @@ export class Sensors implements Service {
     return [...this.drivers.opened.values()];
   }
 
-  private followDevices(): void {
+  private syncDriversWithDevices(): void {
     if (this.isStopped) return;
 
     const configs = this.devices.served().flatMap(({ id, role, config }) => {
@@ -219,7 +219,8 @@ export class Sensors implements Service {
   }
 
   /**
-   * Records that this Pi can't reach a sensor that it has taken over, so that the next Pi tries.
+   * Records that this Pi can't reach a network sensor that it has taken over, so that the next Pi
+   * tries. `pi` is the Pi that the sensor was added to, so nothing was taken over if that is us.
    */
   private markIfUnreached({ id, pi }: Device): void {
     const { context } = this;
@@ -242,6 +243,8 @@ export class Sensors implements Service {
         if (device.role !== "actuator" || device.config.kind !== kind) return false;
         return (device.config.for_rooms ?? [this.devices.roomOf(device.id)]).includes(room);
       });
+    // `lastFault`, `recall` and `awaited` let a driver continue where it was before a restart. They
+    // give its last fault, its last values, and the values that it was expected to keep sending.
     const officeDeps = {
       openBroker,
       addressOf,
@@ -312,6 +315,7 @@ export class Sensors implements Service {
 
     // The fraction of this node's quota of entries that would then be used.
     const filled = (replica.state(self)?.filled ?? 0) + count / ENTRIES_PER_ORIGIN_MAX;
+    // A clone has the same identity as another running node, and has stopped writing.
     if (mesh.isClone) return err(explainWriteFailure("clone"));
     if (mesh.isFull || filled > QUOTAS.measurements) return err(explainWriteFailure("too-many"));
     return mesh.storeFailure ? err(explainWriteFailure(mesh.storeFailure)) : ok(undefined);

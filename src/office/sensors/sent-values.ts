@@ -13,12 +13,16 @@ import { deviceOfSensor } from "../devices/shared/device-id.ts";
 import { readingsIn } from "../devices/stored-readings.ts";
 import { sampleTable } from "../devices/tables.ts";
 
-/** Returns the latest value of a channel on any Pi, or undefined if no Pi has one. */
+/**
+ * Returns the latest value of a channel on any Pi, or undefined if no Pi has one. In the result,
+ * `pauseMs` is the time since that value arrived.
+ */
 export function lastSent(
   { replica, clock, self }: NodeContext,
   { sensor, kind }: Pick<Reading, "sensor" | "kind">,
 ): Previous | undefined {
   const id = deviceOfSensor(sensor);
+  // Look on the device's own Pi, and on every other Pi to which the script has sent readings.
   const pis = [officeDevices(replica).get(id)?.pi ?? self, ...(pushedPis(replica).get(id) ?? [])];
 
   const candidates = pis.flatMap((pi): Previous[] => {
@@ -26,17 +30,21 @@ export function lastSent(
     const reading = row && readingsIn(row.entry).find((stored) => stored.kind === kind);
     if (row === undefined || reading?.sending === undefined) return [];
 
+    // `sending` consists of the rhythm and `overdueMs`, which isn't needed here.
     const { overdueMs: _, ...rhythm } = reading.sending;
+    // The value already had an age when its row was written, and the row arrived here at `heardMs`.
     const ageMs = clock.monotonicMs() - row.heardMs + reading.ageMs;
     return [{ value: reading.value, rhythm, pauseMs: reading.restored === 1 ? undefined : ageMs }];
   });
 
+  // A value of unknown age sorts last.
   const ageOf = ({ pauseMs = Number.MAX_VALUE }: Previous) => pauseMs;
   return candidates.sort((left, right) => ageOf(left) - ageOf(right))[0];
 }
 
 /**
  * Returns the channels of a device on which this Pi expected regular values before it restarted.
+ * `overdueMs` is how long a channel may be silent before that is a problem.
  */
 export function awaitedValues(
   { replica, self }: NodeContext,

@@ -1,4 +1,5 @@
-// Turns a patch of the settings into changes of their rows.
+// Turns a patch of the nested settings into changes to the settings table. That table is flat, with
+// one row for each "leaf", which is a key such as `presence.away_after`, or a whole rule.
 
 import type { Change } from "#base/change";
 import { groupBy } from "#base/group-by";
@@ -15,7 +16,7 @@ import { settingsTable } from "./tables.ts";
 /**
  * Returns the changes that apply a JSON Merge Patch (RFC 7396) to the settings, with one change for
  * each key whose value differs. An array for `rules` or `notifications` replaces all existing
- * items, except for the `PROTECTIVE_RULES`.
+ * items, except for the `PROTECTIVE_RULES` against frost, overheating and leaks.
  */
 export function settingChanges(
   { values, refused }: Pick<SettingsDocument, "values" | "refused">,
@@ -23,6 +24,8 @@ export function settingChanges(
   random: Random,
 ): Change[] {
   const currentValues = new Map(leavesOf(values));
+  // `refused` lists the stored settings that are invalid. They aren't in `values`, but can be
+  // deleted.
   const storedKeys = [...currentValues.keys(), ...refused.map(({ key }) => key)];
 
   // Collect the new value of each key, such as `presence.away_after`. Undefined deletes the key.
@@ -68,8 +71,10 @@ function merged(old: unknown, given: unknown): unknown {
 
 /**
  * Gives IDs to the items of a list. An unchanged item keeps its ID. The others count as edits of
- * the remaining items of their type, in the order of the IDs. Importing a list again therefore
- * changes nothing, even though its secrets can't be compared here.
+ * the remaining old items of their type (`itemNoun`), such as "webhook", in the order of the IDs.
+ *
+ * This matters for items with secrets, which can't be compared here, and so always look changed. If
+ * the same list is imported twice, they still get the same IDs again.
  */
 function assignIds(items: readonly unknown[], old: Values, random: Random): Values {
   // First, match each item with an identical old item, using each old item only once.
@@ -98,6 +103,7 @@ function assignIds(items: readonly unknown[], old: Values, random: Random): Valu
     const reusedCount = ids.length;
     while (ids.length < itemsOfType.length) ids.push(newId(itemType, random, isTaken));
 
+    // New IDs are random. Sort them, so that the next import pairs them with the same items.
     const ordered = [...ids.slice(0, reusedCount), ...ids.slice(reusedCount).sort()];
     for (const [index, item] of itemsOfType.entries()) result[ordered[index] as string] = item;
   }

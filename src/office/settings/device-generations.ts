@@ -1,8 +1,9 @@
-// Tells apart the devices that have had the same ID, one after another.
+// Tells apart the devices that have had the same ID, one after another. The first is generation 0.
 //
-// Deleting a device also deletes its rules and manual overrides, but only those that the Pi knows.
-// If someone gives the ID to a new device, more of them can still arrive from the other side of a
-// network partition. Each therefore names the generation of the device that it is meant for.
+// Deleting a device also deletes its rules and manual overrides, but only those that this Pi knows.
+// Suppose that someone deletes `heater` and adds a new `heater` during a network partition. A rule
+// for the old device can still arrive from the other side, and must not switch the new one. Each
+// rule and override therefore names the generation that it is meant for.
 
 import * as v from "valibot";
 import { ACTUATOR_KINDS } from "#base/readings/actuator";

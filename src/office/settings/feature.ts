@@ -21,15 +21,18 @@ export const settingsFeature: Feature<SharedSettings> = {
   schemas,
   operations: settingsOperations,
   checkChanges: (changes, settings) => orRefuse(settings.check(changes)),
+  // Provides the starting value of something that has no row yet, so that its first edits on two
+  // Pis can be merged field by field.
   defaultsOf(entryKey, settings) {
     const key = settingsTable.keyOf(entryKey) ?? "";
 
-    // A default rule has no row, so provide the rule that is in effect.
+    // That only applies to built-in rules. For those, `stored` returns the rule that is in effect.
     const rule = DEFAULT_RULES.has(key) && settings.stored(key);
     return rule ? { value: rule } : undefined;
   },
   create(context) {
     const settings = context.run(new SharedSettings(context));
+    // New settings can cause a fault, such as a refused password, so check this Pi's faults soon.
     settings.subscribe(() => context.use(nodesFeature).publisher.pollSoon());
     return settings;
   },

@@ -1,5 +1,8 @@
-// The API operations for the office settings. Rules are part of the settings, but also have their
-// own operations, so that a client can edit one rule at a time.
+// The API operations for the office settings. Automation and alert rules are part of the settings,
+// but also have their own operations, so that a client can edit one rule at a time.
+//
+// An operation's `versionOf` returns the data from which its `ETag` is computed, for requests with
+// `If-Match`.
 
 import * as v from "valibot";
 import { readBuiltFile } from "#base/built-file";
@@ -27,6 +30,7 @@ const INVALID = "A value is invalid, so nothing was changed. See the `errors` fi
 const NO_SUCH_RULE = "There is no rule with this ID.";
 const ruleParams = v.object({
   id: v.pipe(
+    // "stuffy" is the example ID in the API's documentation.
     textParameter("stuffy"),
     v.regex(
       /^[a-z0-9][\w-]{0,39}$/,
@@ -92,7 +96,7 @@ export const settingsOperations: readonly Operation[] = [
     returns: ruleSchema,
     versionOf: findRule,
     answers: { 404: NO_SUCH_RULE },
-    run: knownRule,
+    run: findRuleOrThrow,
   }),
   operation({
     at: "PUT /v1/rules/{id}",
@@ -115,7 +119,7 @@ export const settingsOperations: readonly Operation[] = [
     versionOf: findRule,
     answers: { 200: "The updated rule.", 404: NO_SUCH_RULE, 422: INVALID },
     run: (call) => {
-      const { id, rule } = knownRule(call);
+      const { id, rule } = findRuleOrThrow(call);
       return saveRule(call, id, mappingOf(mergePatch(rule, call.body)));
     },
   }),
@@ -126,7 +130,7 @@ export const settingsOperations: readonly Operation[] = [
     params: ruleParams,
     versionOf: findRule,
     answers: { 204: "The rule was deleted.", 404: NO_SUCH_RULE },
-    run: (call) => applyPatch(call, { rules: { [knownRule(call).id]: null } }),
+    run: (call) => applyPatch(call, { rules: { [findRuleOrThrow(call).id]: null } }),
   }),
 ];
 
@@ -147,7 +151,7 @@ function findRule(call: Call<{ id: string }>): RuleDocument | undefined {
   return rulesFor(call).find(({ id }) => id === call.params.id);
 }
 
-function knownRule(call: Call<{ id: string }>): RuleDocument {
+function findRuleOrThrow(call: Call<{ id: string }>): RuleDocument {
   const found = findRule(call);
   if (found === undefined) throw new Refused(404, itemGone(`${NO_SUCH_RULE} See GET /v1/rules.`));
   return found;

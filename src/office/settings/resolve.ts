@@ -42,7 +42,7 @@ const CONNECTIONS = ["mqtt", "influx", "chat.slack", "chat.mattermost"];
 export interface Setting {
   /** The value as it was written. */
   readonly value: unknown;
-  /** For a secret: the host that it was entered for. */
+  /** For a secret, the server that it was entered for. Other settings have "". */
   readonly host: string;
   /** The value converted to the units and names that the code uses. */
   readonly parsed: unknown;
@@ -82,7 +82,9 @@ export function checkSetting(key: string, value: unknown, host = ""): Setting {
   const parsed = v.safeParse(schema, value, { abortEarly: true });
   if (parsed.success) return { value, host, parsed: parsed.output, problems: [] };
 
-  // Validate again under the key's name, which determines whether a message may quote the value.
+  // The value is invalid. Validate it again as `{ [name]: value }` to get the messages, because the
+  // name, such as `password`, determines whether they may quote the value. `slice(1)` then removes
+  // that name from each mistake's path.
   const name = key.split(".").at(-1) ?? "";
   const found = findProblems(mapping({ [name]: schema }), { [name]: structuredClone(value) });
   return invalidSetting(
@@ -159,23 +161,34 @@ export function resolve(stored: ReadonlyMap<string, Setting>): Resolved {
     }
   };
   /** Validates the keys of a section together. Returns the parsed section if it is valid. */
-  const checkTogether = <T>(place: string, schema: v.GenericSchema<unknown, T>): T | undefined => {
-    const keys = keysIn(place);
+  const parseOrRefuseSection = <T>(
+    sectionPath: string,
+    schema: v.GenericSchema<unknown, T>,
+  ): T | undefined => {
+    const keys = keysIn(sectionPath);
     if (keys.length === 0) return undefined;
-    const fields = keys.map((key) => [key.slice(place.length + 1), stored.get(key)?.value]);
+    const fields = keys.map((key) => [key.slice(sectionPath.length + 1), stored.get(key)?.value]);
     const given = structuredClone(Object.fromEntries(fields));
-    const problems = findProblems(schema, given).map((mistake) => mistakeInside(place, mistake));
+    const problems = findProblems(schema, given).map((mistake) =>
+      mistakeInside(sectionPath, mistake),
+    );
     refuse(keys, problems);
     return problems.length === 0 ? v.parse(schema, given) : undefined;
   };
 
-  // Refuse invalid keys, secrets for another host, invalid connections and surplus rules.
+  // Refuse the keys that are invalid on their own.
   for (const [key, { problems }] of stored) refuse([key], problems);
+
+  // A secret only applies to the server that it was entered for. If someone points `mqtt.url` at
+  // another broker, `mqtt.password` is refused, so that it isn't sent there.
   for (const [key, { host }] of applied) {
     const isForOtherHost = host !== hostFor(key, (other) => applied.get(other)?.value);
     if (isForOtherHost) refuse([key], [mistakeAt(key, OTHER_HOST)]);
   }
-  for (const place of CONNECTIONS) checkTogether(place, SCHEMA_BY_KEY.get(place) ?? v.unknown());
+
+  // Refuse invalid connections and surplus rules.
+  for (const place of CONNECTIONS)
+    parseOrRefuseSection(place, SCHEMA_BY_KEY.get(place) ?? v.unknown());
   refuse(keysIn("rules").slice(RULES_MAX), [mistakeAt("rules", atMost(RULES_MAX))]);
 
   // Lay the remaining values over the defaults.
@@ -190,19 +203,19 @@ export function resolve(stored: ReadonlyMap<string, Setting>): Resolved {
     keysIn("notifications").map((key) => key.slice(0, key.lastIndexOf("."))),
   );
   const notificationNames: string[] = [];
-  const notifications = [...destinationPaths].flatMap((place, index) => {
-    const item = checkTogether(place, destinationSettings);
+  const notifications = [...destinationPaths].flatMap((destinationPath, index) => {
+    const destination = parseOrRefuseSection(destinationPath, destinationSettings);
     const mistake =
       index < DESTINATIONS_MAX
-        ? item && findMissingSetup(item, settings)
+        ? destination && findMissingSetup(destination, settings)
         : atMost(DESTINATIONS_MAX);
     if (mistake !== undefined) {
-      refuse(keysIn(place), [mistakeAt(place, mistake)]);
+      refuse(keysIn(destinationPath), [mistakeAt(destinationPath, mistake)]);
       return [];
     }
 
-    if (item) notificationNames.push(place.slice("notifications.".length));
-    return item ?? [];
+    if (destination) notificationNames.push(destinationPath.slice("notifications.".length));
+    return destination ?? [];
   });
 
   const rules = keysIn("rules").map((key) => {
@@ -263,7 +276,10 @@ function findMissingSetup(
   };
 }
 
-/** Translates a rule's message, and adds the quiet hours, which only hold back `info` alerts. */
+/**
+ * Translates a rule's message (`say`), and adds the office's quiet hours. These only hold back
+ * `info` alerts, and don't affect a rule that switches a device or has its own `hours`.
+ */
 function applyOfficeSettings<R extends Rule>(rule: R, { office }: OfficeSettings): R {
   const { quiet_hours: quiet, language } = office;
   const translated =

@@ -63,11 +63,13 @@ export class SharedSettings implements Service {
     const { stored, refused } = currentSettings(this.context.replica);
     const next = new Map(stored);
     for (const { key, value } of written) {
+      // A built-in rule is turned off by storing null, so that counts as a deletion too.
       if (value === undefined || (DEFAULT_RULES.has(key) && value.value === null)) next.delete(key);
       else next.set(key, checkSetting(key, value.value, value.host));
     }
 
-    // A key that was refused before does not stand in the way of changing others.
+    // Only report the invalid keys that these changes write, or newly make invalid. A key that was
+    // already invalid doesn't stand in the way of changing others.
     const problems = [...resolve(next).refused]
       .filter(([key]) => next.get(key) !== stored.get(key) || !refused.has(key))
       .flatMap(([, mistakes]) => mistakes);
@@ -82,6 +84,7 @@ export class SharedSettings implements Service {
 
   /** Validates a rule for a simulation. Also refuses rules that can't be tried on the history. */
   checkRule(rule: unknown): Result<Rule, WriteRefusal> {
+    // Validate it as if it were stored in the settings, under a made-up key.
     const { parsed, problems } = checkSetting("rules.rule", rule);
     const { window, door, sensor, eachSensor } = mappingOf(parsed);
     if (window || door) return err({ status: 422, detail: NO_PAST_WINDOWS });
@@ -96,8 +99,9 @@ export class SharedSettings implements Service {
   }
 
   /**
-   * Reports refused settings, or otherwise a problem with the time zone. It only names the refused
-   * keys, because everyone can read faults, and a reason might quote a value.
+   * Reports stored settings that are invalid and therefore ignored ("refused"), or otherwise a
+   * problem with the time zone. It only names their keys, because everyone can read faults, and a
+   * reason might quote a secret value.
    */
   faults(): readonly Fault[] {
     const { replica } = this.context;

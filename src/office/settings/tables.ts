@@ -25,7 +25,10 @@ const storedSetting = v.object({
   value: v.unknown(),
   /** For a secret: the host that it was entered for. */
   host: v.optional(v.string()),
-  /** For a rule that switches a single device. See `device-generations.ts`. */
+  /**
+   * For a rule that switches a single device. A deleted device's ID can be reused, so this number
+   * says which of the devices with that ID is meant. See `device-generations.ts`.
+   */
   generation: v.optional(generationSchema),
 });
 type Row = LwwMapRow<string, v.InferOutput<typeof storedSetting>>;
@@ -44,7 +47,10 @@ export const settingsTable = lwwMap({
   example: { key: "presence.away_after", value: { value: "10min" } },
 });
 
-/** The time zone of a Pi's system unless it is UTC, and the Pi's rank in the order of joining. */
+/**
+ * The time zone of a Pi's system unless it is UTC, and the Pi's rank in the order of joining. An
+ * office that hasn't set a time zone uses that of its oldest Pi.
+ */
 export const zoneTable = singleWriterTable({
   name: "zone",
   key: singleKey,

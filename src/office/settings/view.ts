@@ -11,7 +11,8 @@ import { defaultZone } from "./week.ts";
 
 /**
  * Returns the settings with their secrets masked. Only administrators see the settings of
- * integrations, the addresses of proxies, and the refused settings.
+ * integrations, the addresses of proxies, and the "refused" settings, which are stored but don't
+ * apply because they are invalid.
  */
 export function settingsDocument(
   replica: Replica,

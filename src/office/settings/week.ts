@@ -12,7 +12,10 @@ import { currentSettings, settingsTable, zoneTable } from "./tables.ts";
  */
 const ZONE_PATTERN = /^[\w+/-]+$/;
 
-/** Returns the zone to use if none is set, which is that of the oldest Pi that isn't on UTC. */
+/**
+ * Returns the zone to use if none is set, which is that of the oldest Pi that isn't on UTC. Pis on
+ * UTC have no row in `zoneTable`, and `rank` is the order in which the Pis joined.
+ */
 export function defaultZone(replica: Replica): string {
   const [oldest] = zoneTable
     .rows(replica)

@@ -36,6 +36,8 @@ export const statusFeature: Feature<NodeInfo> = {
         },
       },
       run: ({ caller, context }, node: NodeInfo) => {
+        // Anyone may ask for the status, but only callers with the "view" permission get the
+        // details.
         const found = redactFor(audienceOf(caller), node.health(), context);
         const health = meets(caller, "view") ? found : { status: found.status, problems: [] };
         return health.status === "ok" ? health : encodedJson(visibleJson(health), 503);
@@ -48,6 +50,7 @@ export const statusFeature: Feature<NodeInfo> = {
       run: (_, node: NodeInfo) => node.view(),
     }),
   ],
+  // The status is also pushed over the live WebSocket, unless only the uptime has changed.
   live: [
     liveList({
       name: "self",
@@ -74,7 +77,7 @@ export class NodeInfo {
   health(): schemas.HealthDocument {
     const { self, use } = this.context;
     const { publisher, naming } = use(nodesFeature);
-    // Publish the current faults first, so that the list of problems never lags behind this answer.
+    // Check for faults and publish them now, so that the office's alerts agree with this response.
     publisher.poll();
 
     const pi = { id: self, name: naming.name, room: naming.room };

@@ -1,5 +1,10 @@
 // Interprets the row that a Pi publishes for an actuator, to find out whether the actuator is
-// running and whether it follows its thermostat.
+// running and whether it follows its thermostat. The row's flags are 1 if they are set:
+// - `isOver`: the Pi has stopped controlling the actuator, or has restarted.
+// - `isConfirmed`: the device has confirmed its state.
+// - `mayRun`: the device is on, or might be.
+//
+// `valve` is set for radiator valves and air conditioners, and `valve.unit` only for the latter.
 
 import type { FeatureContext } from "#feature/feature";
 import type { ClimateJob } from "#firmware-bridge/actuators/driver";
@@ -46,12 +51,17 @@ export function isRunning(row: ActuatorRecord | undefined): boolean {
   return row?.mayRun === 1 && (row.state === "on" || isEndUnconfirmed(row));
 }
 
-/** Returns the reason why an actuator isn't following its thermostat, or undefined if it is. */
+/**
+ * Returns the reason why an actuator isn't following its thermostat, or undefined if it is.
+ * "tripped" means that its built-in protection has switched it off. "limited" means that a heater's
+ * run time is restricted, because it doesn't seem to warm its room.
+ */
 export function overrideIn(row: ActuatorRecord | undefined): ThermostatOverride | undefined {
   if (row?.tripped !== undefined) return "tripped";
   if (row?.request?.state === "off") return "manual-off";
 
-  // An air conditioner that was started with its remote control runs with a person's priority.
+  // An air conditioner that was started with its remote control may have no manual `request`. We
+  // recognise it by `claim`, the priority with which it runs, which is then that of a person.
   const isByRemote = row?.valve?.unit !== undefined && row.claim === CLAIMS.person;
   if ((isByRemote || row?.request?.state === "on") && isRunning(row)) return "manual-on";
   return row?.limitedUntil === undefined ? undefined : "limited";

@@ -1,6 +1,10 @@
 // Decides which temperatures a thermostat heats and cools to. These functions are pure. They take
 // the thermostat's settings (its policy) and the current circumstances (the facts), and return an
 // aim, which consists of the setpoints and the reason for them.
+//
+// The "comfort" temperature applies during working hours and while the room is in use, and the
+// energy-saving "eco" temperature at other times. "Standby" lies between them, for a room that is
+// unused during working hours. An "early start" reaches comfort by the time work begins.
 
 import * as v from "valibot";
 import type { Millis } from "#base/time/time";
@@ -75,6 +79,7 @@ export function decideAim(
   const { today, workInMs } = facts;
   const { temperature = Number.NaN, isHeating } = room;
 
+  // With the defaults above, this is false if the room has no heating or no reading.
   if (temperature < frost + (isHeating ? FROST_MARGIN : 0)) {
     return { state: "frost", heatTo: frost + FROST_MARGIN };
   }

@@ -8,7 +8,8 @@ import type { ThermostatDocument } from "./schemas.ts";
 
 /**
  * Returns the changes that set the comfort temperature, in °C. `today` is the target that someone
- * has set for today, if any. It is replaced with the comfort preset until midnight.
+ * has set for today, if any. It would hide the new comfort temperature, so it is replaced with the
+ * comfort preset until midnight.
  */
 export function comfortChanges(room: string, degC: number, today: number | null = null): Change[] {
   const comfort = thermostatTable.change({ room, field: "comfort" }, degC);
@@ -16,7 +17,8 @@ export function comfortChanges(room: string, degC: number, today: number | null 
 }
 
 /**
- * Works like `comfortChanges`, but sets the temperature for cooling if the thermostat shows that.
+ * Works like `comfortChanges`, but sets the comfort temperature that the thermostat is showing. In
+ * "cool" mode, or in a room that can't heat, that is the separate one for cooling.
  */
 export function shownComfortChanges(
   { room, mode, modes }: ThermostatDocument,
@@ -24,8 +26,8 @@ export function shownComfortChanges(
   today: number | null,
 ): Change[] {
   if (mode === "cool" || !modes.includes("heat")) {
-    const ended = today === null ? [] : [presetChange(room, "comfort", today)];
-    return [thermostatTable.change({ room, field: "comfort_cooling" }, degC), ...ended];
+    const presetChanges = today === null ? [] : [presetChange(room, "comfort", today)];
+    return [thermostatTable.change({ room, field: "comfort_cooling" }, degC), ...presetChanges];
   }
 
   return comfortChanges(room, degC, today);

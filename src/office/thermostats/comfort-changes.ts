@@ -21,17 +21,19 @@ const PAIRS = [
 
 /**
  * Throws `Refused` if an edit of the office's or a room's comfort range makes its limits cross.
- * Concurrent edits can still cross them, and such a range doesn't stand in the way of other edits.
+ *
+ * Only the edited pairs of limits are checked. Simultaneous edits on two Pis can still cross the
+ * temperature limits, for example, and that mustn't stop anyone from editing the humidity.
  */
 export function checkComfortChanges(changes: readonly Change[], context: FeatureContext): void {
   const before = context.use(settingsFeature).now.comfort_range;
-  const written = settingsTable.writtenBy(changes);
+  const settingChanges = settingsTable.writtenBy(changes);
   // Work out the office's range after the changes. A deleted setting returns to its default.
-  const office = mapComfortFields((field) => {
-    const change = written.findLast(({ key }) => key === `comfort_range.${field}`);
+  const officeRange = mapComfortFields((field) => {
+    const change = settingChanges.findLast(({ key }) => key === `comfort_range.${field}`);
     return change ? Number(change.value?.value ?? DEFAULT_COMFORT[field]) : before[field];
   });
-  checkOrder([settingsTable.name], before, office);
+  checkOrder([settingsTable.name], before, officeRange);
 
   for (const { key, value } of roomTable.writtenBy(changes)) {
     if (value?.comfort_range === undefined) continue;
@@ -39,12 +41,15 @@ export function checkComfortChanges(changes: readonly Change[], context: Feature
     const overrides = roomTable.get(context.replica, key)?.comfort_range;
     checkOrder(
       [roomTable.name, key],
-      { ...office, ...overrides },
-      { ...office, ...value.comfort_range },
+      { ...officeRange, ...overrides },
+      { ...officeRange, ...value.comfort_range },
     );
   }
 }
 
+/**
+ * Throws if an edited pair isn't in order. `rowPath` begins the error's path to the wrong field.
+ */
 function checkOrder(
   rowPath: readonly string[],
   before: ComfortSettings,

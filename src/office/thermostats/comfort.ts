@@ -109,7 +109,8 @@ export function findDiscomforts(thermostats: Thermostats, view: RoomView): reado
       ({ kind, value, stale }) => !stale && discomfortOf(limits, kind, Number(value)),
     );
 
-  // Most rooms are within the range as it is set, so their thermostats don't have to be read.
+  // A thermostat's setpoints only ever widen the range. Most rooms are within the configured range
+  // anyway, so their thermostats don't have to be read.
   if (!judgeBy(limitsOf(settingsIn(thermostats, view.room))).some(Boolean)) return [];
 
   const { limits, applies } = comfortIn(thermostats, view);
@@ -139,6 +140,7 @@ export function comfortRange(limits: ComfortLimits, kind: Kind) {
 
 function rangeOf(limits: ComfortLimits, kind: Kind) {
   if (kind === "temperature") return { low: limits.too_cold_degc, high: limits.too_warm_degc };
+  // CO₂ has only one limit. Using it for both ends makes `sideOf` report fresh air as "below".
   if (kind === "co2") return { low: limits.co2_ppm, high: limits.co2_ppm };
 
   const { low, high } = KINDS[kind].comfort ?? ANY_VALUE;
@@ -151,6 +153,8 @@ function setpointsIn(thermostats: Thermostats, room: string): readonly number[] 
   const policy = thermostats.policyOf(room);
   if (policy === undefined || policy.mode === "off") return [];
 
+  // Ask what the thermostat would aim for in an occupied room during working hours, including any
+  // target that someone has set for today.
   const today = thermostats.choices.todayOf(room);
   const facts = { today, workInMs: 0, isEarly: false, isOccupied: true, isWindowOpen: false };
   const { heatTo, coolTo } = decideAim(policy, facts, { temperature: undefined, isHeating: false });

@@ -12,6 +12,7 @@ import { equipmentByRoom } from "../rooms/targets/equipment.ts";
 import type { RoomView } from "../rooms/views.ts";
 import { rulesFor } from "./shared/actuator-rules.ts";
 
+/** Returns each room's actuators. The result is cached until a device or a Pi changes. */
 const actuatorsByRoom = ofTables([...DEVICE_SOURCES, nodeTable], (replica) => {
   const actuators = [...officeDevices(replica).values()]
     .filter((device) => device.role === "actuator")
@@ -37,8 +38,10 @@ export function followedTargets(
   // `say` is the text of a rule's alert. A rule without a room applies in every room.
   const alerting = rules.filter((rule) => rule.say !== undefined && (rule.room ?? room) === room);
 
+  // A room with a heater or a cooler has a thermostat, which follows the target temperature.
   const kinds = new Set<Kind>(equipmentByRoom(replica).has(room) ? ["temperature"] : []);
   for (const rule of [...switching, ...alerting]) {
+    // Only a limit that is relative to the target counts, such as "2 degrees above the target".
     if ((rule.aboveTarget ?? rule.belowTarget) === undefined) continue;
     const measured = readings.find(({ kind }) => kind === rule.kind);
     if (measured) kinds.add(measured.kind);

@@ -1,6 +1,6 @@
-// Reads an actuator's next change, such as "stops at 21.3 °C", from its row. The Pi that controls
-// the actuator makes this forecast (see `control/machine/forecast.ts`), so every Pi and every view
-// shows the same one.
+// Reads an actuator's next change, such as "stops at 21.3 °C", from its replicated status (its
+// "row"). The Pi that controls the actuator makes this forecast (see
+// `control/machine/forecast.ts`), so every Pi and every view shows the same one.
 
 import * as v from "valibot";
 import { Formats } from "#base/language/formats";
@@ -74,7 +74,8 @@ export function nextChangeDocument(
 }
 
 /**
- * Whenever one actuator changes, all are listed again. Most sentences stay the same, so cache them.
+ * Returns the cache for one next change, which starts empty, and gets a document for each kind of
+ * actuator. Whenever one actuator changes, all are listed again, mostly with the same sentences.
  */
 const cachedDocuments = oncePer(
   (_: NextChange): Partial<Record<ActuatorKind, NextChangeDocument>> => ({}),

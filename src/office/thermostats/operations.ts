@@ -55,18 +55,22 @@ export const thermostatOperations: readonly Operation<Thermostats>[] = [
       const { mode, comfort, comfort_cooling, standby_offset, preset, hours } = body;
       const current = thermostatOf(params.room, thermostats);
       const { room } = current;
+      // Refuse a mode that the room's devices don't support.
       orRefuse(thermostats.check(room, mode));
 
       const next = { ...current, mode: mode ?? current.mode };
+      // The current target, or null. A change that ends it stores this value, so that it can be
+      // undone.
       const todaysTarget = context
         .use(roomsFeature)
         .targets.valueForUndo(room, "temperature", undefined);
 
       const changes: Change[] = [];
-      // Visitors can't change the mode. However, the action in an answer to a question sends the
-      // current mode along with a preset, so ignore the mode in that case.
-      const isRepeated = caller.kind === "visitor" && preset !== undefined && mode === current.mode;
-      if (mode !== undefined && !isRepeated)
+      // Visitors can't change the mode. However, when the `ask` feature offers a preset, its
+      // request also repeats the current mode. Ignore that mode, so that the request isn't refused.
+      const isRepeatedMode =
+        caller.kind === "visitor" && preset !== undefined && mode === current.mode;
+      if (mode !== undefined && !isRepeatedMode)
         changes.push(thermostatTable.change({ room, field: "mode" }, mode));
       // A new comfort temperature ends today's target, unless the preset below replaces it anyway.
       if (comfort !== undefined)
@@ -131,7 +135,8 @@ export function checkThermostatChanges(
     const hasThermostat = thermostats.policyOf(key.room) !== undefined;
     // The mode is the only field whose value is a string.
     const mode = typeof value === "string" ? value : undefined;
-    // An administrator's change is only checked if it comes alone, and so can't add any devices.
+    // Check that the room has a thermostat that supports the mode. For administrators, only check a
+    // single change to an existing thermostat, because a larger request may also add the devices.
     if (isNotAdmin || (hasThermostat && changes.length === 1))
       orRefuse(thermostats.check(key.room, mode));
   }

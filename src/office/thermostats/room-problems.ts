@@ -36,27 +36,32 @@ export function roomProblems(
   const { context } = thermostats;
   const hasStaleReading = rooms.some(({ readings }) => readings.some(({ stale }) => stale));
   const causeOf = hasStaleReading ? causesOfStaleReadings(context) : () => undefined;
-  // A missing reading has no time of its own. Count from the last change to the devices or their
-  // Pis, because a first reading may still be on its way after such a change.
+  // A problem without a stale reading has no start time of its own. It counts from the last change
+  // to the devices or their Pis, because a first reading may still be on its way after that.
   const { changedMs } = context.use(devicesFeature);
 
   return rooms.flatMap((view) => {
     const { room, readings } = view;
     const subject = { kind: "room", id: room, name: labelOf(view) } as const;
-    const inRoom = (found: Fault, reading?: ReadingView): RoomProblem => ({
+    const toRoomProblem = (found: Fault, reading?: ReadingView): RoomProblem => ({
       problem: problemOf(found, { subject, room, cause: reading && causeOf(reading) }),
       sinceMs: reading?.staleSinceMs ?? changedMs,
     });
     const problems: RoomProblem[] = [];
 
     const thermometer = readings.find(({ kind }) => kind === "temperature");
-    if (thermostats.isPaused(view)) problems.push(inRoom(fault("thermostat-paused"), thermometer));
-    if (thermometer?.disagreement) problems.push(inRoom(disagreement(...thermometer.disagreement)));
+    // A thermostat is paused if it is on, but the room's temperature is unknown.
+    if (thermostats.isPaused(view))
+      problems.push(toRoomProblem(fault("thermostat-paused"), thermometer));
+    if (thermometer?.disagreement)
+      problems.push(toRoomProblem(disagreement(...thermometer.disagreement)));
 
+    // A quiet reading is stale, but no newer one is expected yet, so it isn't a problem.
     const overdue = readings.filter(({ stale, isQuiet }) => stale && !isQuiet);
+    // If all of a room's readings are stale, report one problem instead of one for each reading.
     if (overdue.length > 0 && readings.every(({ stale }) => stale)) {
       const sinceMs = Math.max(...overdue.map(({ staleSinceMs = changedMs }) => staleSinceMs));
-      return [...problems, { ...inRoom(fault("room-silent"), overdue[0]), sinceMs }];
+      return [...problems, { ...toRoomProblem(fault("room-silent"), overdue[0]), sinceMs }];
     }
 
     for (const reading of overdue) {
@@ -66,7 +71,7 @@ export function roomProblems(
         kind: reading.kind,
         silent_s: roundedAgeS(reading.ageMs),
       });
-      problems.push(inRoom(found, reading));
+      problems.push(toRoomProblem(found, reading));
     }
     return problems;
   });

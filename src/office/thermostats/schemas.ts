@@ -103,8 +103,9 @@ export const thermostatSchema = v.object({
     word(THERMOSTAT_OVERRIDES),
     "The reason why the room's devices aren't following the thermostat.",
   ),
+  /** An explanation of what the thermostat is doing, in English. */
   because: v.string(),
-  /** Omitted if the room's devices are only waiting for a new mode or target. */
+  /** The next expected switching. It is omitted if only a new mode or target would cause one. */
   next: v.exactOptional(nextChangeSchema),
   hours: v.pipe(
     v.record(v.string(), v.string()),

@@ -1,8 +1,11 @@
 // The service behind the `thermostats` feature. It gathers each room's policy and facts for
 // `aim.ts`, builds the thermostat documents, and applies the changes that arrive over MQTT.
-//
-// The "policy" is a thermostat's settings, the "facts" are its room's current circumstances, and
-// the "aim" is the resulting pair of setpoints for heating and cooling.
+// - The "policy" is a thermostat's settings, and the "facts" are its room's current circumstances.
+// - The "aim" is the resulting pair of setpoints for heating and cooling.
+// - A room's "equipment" is all its heaters and coolers. Its "own" devices are those that the
+//   thermostat switches directly, such as a radiator valve but not the shared boiler behind it.
+// - An "early start" heats or cools a room ahead of its working hours.
+// - "Standby" saves energy while a room is empty during its working hours.
 
 import { Formats } from "#base/language/formats";
 import { refusal, refusedWrite } from "#base/problems/refusals";
@@ -66,6 +69,7 @@ const START_STEP_MS = 10 * MINUTE_MS;
 const UNKNOWN = { state: "unknown", action: "unknown", until: null } as const;
 
 export class Thermostats {
+  /** The modes, comfort temperatures and targets for today that people have chosen. */
   readonly choices: ThermostatChoices;
 
   constructor(readonly context: FeatureContext) {
@@ -106,11 +110,13 @@ export class Thermostats {
   ): Result<void, WriteRefusal> {
     const { context } = this;
     let result = this.check(room, mode);
+    // A preset ends at midnight, so it is refused if this Pi's clock has the wrong date.
     if (result.ok && preset) result = this.choices.checkDate({ room, kind: "temperature" });
     if (result.ok && mode)
       result = thermostatTable.set(context, { room, field: "mode" }, mode, author);
     if (!result.ok || preset === undefined) return result;
 
+    // A preset is stored as a target without a temperature. "schedule" simply clears the target.
     const before = context.use(roomsFeature).targets.valueForUndo(room, "temperature", undefined);
     const value = { value: null, before, preset: preset === "schedule" ? undefined : preset };
     return targetTable.set(context, { room, kind: "temperature" }, value, author);
@@ -158,6 +164,7 @@ export class Thermostats {
 
     return {
       today: this.choices.todayOf(room),
+      // A time before `CLOCK_SET_S` means that the clock hasn't been set yet.
       workInMs: nowMs < CLOCK_SET_S * SECOND_MS ? undefined : workInMs,
       isEarly: mayStartEarly && [...replica.origins()].some(hasBegun),
       isOccupied: view?.occupancy?.state === "taken",
@@ -208,7 +215,11 @@ export class Thermostats {
     return { isWorking, untilMs: isWorking ? next.toMs : next.fromMs, isBooking: true };
   }
 
-  /** See `ThermostatFacts`. Only standby needs this fact, so other rooms don't compute it. */
+  /**
+   * Returns how long an empty room will stay unused, which is the time until its next booking.
+   * Returns undefined if the room isn't known to be empty, if its calendar can't be read, or if it
+   * doesn't use standby, which is all that needs this fact.
+   */
   private unusedForMs(view: RoomView | undefined, nowMs: Millis): Millis | undefined {
     if (view?.occupancy?.state !== "empty") return undefined;
     if (this.standbyOffsetOf(view.room) === undefined) return undefined;
@@ -262,7 +273,7 @@ export class Thermostats {
     const isHeating = runningJob === "heating";
     const aim = decideAim(policy, facts, { temperature, isHeating });
     const { state, heatTo, coolTo } = aim;
-    const override = this.overrideIn(equipment, aim, temperature);
+    const override = this.findRoomOverride(equipment, aim, temperature);
 
     // Frost protection and an open window only interrupt a preset, so decide it without them.
     const windowClosed = { ...facts, isWindowOpen: false };
@@ -357,10 +368,16 @@ export class Thermostats {
   }
 
   /**
-   * Returns the reason why a room's devices aren't following its thermostat, if there is one. The
-   * room only counts as tripped or switched off if that is true of every device that it needs now.
+   * Returns the reason why a room's devices aren't following its thermostat, if there is one:
+   * - "manual-on": a person has switched any of them on.
+   * - "limited": a needed heater's run time is restricted, because it doesn't seem to warm the
+   *   room.
+   * - "tripped" or "manual-off": every needed device was switched off, by its built-in protection
+   *   or by a person.
+   *
+   * Frost protection overrules people, so the manual reasons don't apply while it is active.
    */
-  private overrideIn(
+  private findRoomOverride(
     { heating, cooling }: Equipment,
     { state, heatTo, coolTo }: Aim,
     temperature = Number.NaN,
@@ -374,6 +391,7 @@ export class Thermostats {
       return "manual-on";
     if (heatTo === undefined && coolTo === undefined) return undefined;
 
+    // An unknown temperature is NaN, which makes the comparison false.
     const isCooled = heatTo === undefined || temperature > (coolTo ?? Infinity);
     const needed = isCooled ? coolerOverrides : heaterOverrides;
     if (needed.includes("limited")) return "limited";

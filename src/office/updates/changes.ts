@@ -25,7 +25,11 @@ export function cancelChanges(updates: UpdatesDocument, version: string): Change
   return changes;
 }
 
-/** Returns a change that reboots a Pi once, or undefined if the Pi has no updater to do that. */
+/**
+ * Returns a change that reboots a Pi, or undefined if the Pi has no updater to do that, in which
+ * case `boot` is null. `boot` identifies the Pi's current run, so the request no longer applies
+ * once the Pi has restarted.
+ */
 export function restartChange({ id, boot }: Pick<PiUpdateDocument, "id" | "boot">) {
   return boot === null ? undefined : restartTable.change(id as NodeId, { boot });
 }

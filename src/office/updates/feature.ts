@@ -1,13 +1,13 @@
-// The `updates` feature decides which version the office installs and when it is each Pi's turn,
-// and reports the results. `docs/internals/rollout.md` describes the design.
+// The `updates` feature installs a new version of Watercooler on the Pis in turn, and reports the
+// results. `docs/internals/rollout.md` describes the design.
 //
 // Either an administrator chooses a version, or each Pi finds a release in its own apt source that
 // is old enough to be installed automatically. Each Pi publishes the status of its updater, which
 // runs as root, and works out when its turn has come (see `rollout.ts`).
 //
 // A Pi that goes offline before its turn is skipped, and catches up later. If a Pi goes offline
-// during its health check, the rollout stops until that Pi is back and healthy, or until an
-// administrator resumes the rollout without it.
+// during the health check that follows its update, the rollout stops until that Pi is back and
+// healthy, or until an administrator resumes the rollout without it.
 
 import type { Feature } from "#feature/feature";
 import { type RunningUpdates, updateOperations } from "./operations.ts";

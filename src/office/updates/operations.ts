@@ -1,4 +1,6 @@
-// The API operations that show, start, resume and cancel a rollout, and that restart a Pi.
+// The API operations that show, start, resume and cancel a rollout, and that restart a Pi. A
+// rollout updates all Pis, a few at a time. The operations only write to replicated tables, and
+// each Pi then acts on what it reads there.
 
 import { refusal } from "#base/problems/refusals";
 import { newId } from "#base/text/readable-id";
@@ -39,6 +41,7 @@ export const updateOperations: readonly Operation<RunningUpdates>[] = [
     answers: { 202: "The rollout has started." },
     run: async ({ body, caller, context: { random } }, running) => {
       await caller.change([
+        // The table has only one row. A new `round` ID marks this as a new attempt at the version.
         updateTable.change(ONLY, { version: body.version, round: newId("update", random) }),
       ]);
       return running.document();
@@ -88,6 +91,8 @@ export const updateOperations: readonly Operation<RunningUpdates>[] = [
     },
     run: ({ params, caller, context }, { updates }) => {
       const { id, name } = knownNode(params.node, context.use(nodesFeature));
+      // The request names the Pi's current boot, so that the Pi only restarts once. A Pi that
+      // wasn't installed from the package reports no boot, and we then get no change.
       const change = restartChange({ id, boot: updates.reportOf(id)?.boot ?? null });
       if (change === undefined) {
         throw new Refused(409, refusal("restart-unsupported", { name }));

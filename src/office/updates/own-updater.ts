@@ -1,7 +1,10 @@
-// This Pi's part in a rollout. The updater is a separate service that runs as root and installs
-// packages. This file turns its status into the report that the other Pis see, and decides when to
-// ask it for an update. A release is called ripe once it is old enough to be installed
-// automatically.
+// This Pi's part in a rollout, in which the Pis take turns to install a new version. The updater is
+// a separate service that runs as root and installs packages. This file turns its status into the
+// report that the other Pis see, and decides when to ask it for an update.
+//
+// An attempt starts at the step "installing", and ends with the updater's result. If the updater
+// doesn't pick it up, it becomes "not-installed", and is due again an hour later. A release is
+// called ripe once it is old enough to be installed automatically.
 
 import * as v from "valibot";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
@@ -55,7 +58,10 @@ export function parseStatus(text: string): UpdaterStatus | undefined {
   }
 }
 
-/** Returns the Unix time from which a release may be installed automatically. */
+/**
+ * Returns the Unix time from which a release may be installed automatically. `series_s` is the date
+ * of the first release in a quick series that this Pi hasn't installed.
+ */
 export function ripeWallMs(release: NonNullable<UpdaterStatus["newest"]>): Millis {
   const { released_s: releasedS, series_s: seriesS } = release;
   return Math.min(releasedS * SECOND_MS + RIPE_MS, seriesS * SECOND_MS + SERIES_MS_MAX);
@@ -90,6 +96,7 @@ export class OwnUpdater {
   private stepSinceMs: Millis | undefined;
   private turnSinceMs: Millis | undefined;
 
+  /** `boot` is an ID that changes whenever Watercooler starts. */
   constructor(private readonly boot: string) {}
 
   /** Returns an up-to-date report, based on the stored report and the updater's current status. */
@@ -109,8 +116,9 @@ export class OwnUpdater {
       newest: newest?.version,
       isRipe: Number(isAutomatic && newest !== null && wallMs >= ripeWallMs(newest)),
       attempt: attempt && applyTimeouts(attempt, nowMs - this.stepSinceMs),
-      // Remembers which of the updater's results has been handled. See `attemptAfter`.
-      resultNumber: runningHealthCheck(status) ? stored?.resultNumber : resultNumberOf(status),
+      // The updater numbers its results. We store the last number that `attemptAfter` has applied,
+      // so that an old result can't end a new attempt. None is applied during an update.
+      resultNumber: updateInProgress(status) ? stored?.resultNumber : resultNumberOf(status),
       isSourceLost: isAutomatic && isSourceLost ? 1 : undefined,
     };
   }
@@ -131,10 +139,11 @@ export class OwnUpdater {
 }
 
 /**
- * Returns the health check that is in progress, or null. The updater leaves a health check open
- * while its rollback keeps failing, but that check already has a result, so it doesn't count.
+ * Returns the update that is in progress, or null. The updater sets `health_check` from the start
+ * of the download until there is a result. It also leaves it set while a rollback keeps failing
+ * ("stuck"), but that update already has its result, so it doesn't count.
  */
-function runningHealthCheck({ health_check, result }: UpdaterStatus) {
+function updateInProgress({ health_check, result }: UpdaterStatus) {
   return result?.outcome === "stuck" && result.version === health_check?.version
     ? null
     : health_check;
@@ -149,17 +158,18 @@ function resultNumberOf({ result }: UpdaterStatus): number | undefined {
  */
 function attemptAfter(stored: UpdaterReport | undefined, status: UpdaterStatus) {
   const { result } = status;
-  const healthCheck = runningHealthCheck(status);
+  const inProgress = updateInProgress(status);
   const attempt = stored?.attempt;
 
-  // The round identifies one start of a rollout. Only the stored attempt knows it.
+  // A round identifies one start of a rollout. The updater only reports the version, so take the
+  // round from the stored attempt. Any other version counts as an automatic rollout.
   const withRound = (version: string) => ({
     version,
     round: attempt?.version === version ? attempt.round : AUTOMATIC,
   });
 
-  if (healthCheck !== null)
-    return { ...withRound(healthCheck.version), step: "installing", log: [] } as const;
+  if (inProgress !== null)
+    return { ...withRound(inProgress.version), step: "installing", log: [] } as const;
   if (result === null || resultNumberOf(status) === stored?.resultNumber) return attempt;
 
   const lines = result.outcome === "updated" ? [] : result.log.slice(-LOG_LINES_MAX);

@@ -39,7 +39,7 @@ export interface RolloutPlace {
   readonly state: PiUpdateState;
   /** The number of the Pi's wave, starting at 1. */
   readonly wave?: number;
-  /** The rollout that this Pi has caused to stop. */
+  /** Set if this Pi's update has failed. It names the rollout that the failure stops. */
   readonly stops?: UpdateTarget;
 }
 
@@ -87,12 +87,13 @@ export function planRollout(
     }));
   for (const { id, state = "waiting", wave } of members) places.set(id, { state, wave });
 
-  const stops = [...places.values()].flatMap((place) => place.stops ?? []);
+  const stoppedRollouts = [...places.values()].flatMap((place) => place.stops ?? []);
   const pending = members.filter(({ state }) => state !== "current");
+  // The first Pi that isn't up to date ("current") determines which wave is active.
   const [first] = pending;
   // A failure with a different version raises an alert, but doesn't block this rollout.
-  if (first === undefined || stops.some(({ version }) => version === target?.version)) {
-    return { target, state: stops.length > 0 ? "stopped" : "idle", places, turns: [] };
+  if (first === undefined || stoppedRollouts.some(({ version }) => version === target?.version)) {
+    return { target, state: stoppedRollouts.length > 0 ? "stopped" : "idle", places, turns: [] };
   }
 
   // A Pi that joins or comes back shifts the waves. It must not start while a Pi in another wave is
@@ -126,6 +127,7 @@ function hasWave({ report }: RolloutPi, state: PiUpdateState | undefined, target
   return target.round !== AUTOMATIC || (report?.isRipe === 1 && report.newest === target.version);
 }
 
+/** Decides a Pi's state, without its wave. The first case that matches applies. */
 function decidePlace(
   pi: RolloutPi,
   target: UpdateTarget | undefined,
@@ -138,6 +140,7 @@ function decidePlace(
   const failure = findFailure(pi, target, cancelled);
   if (failure !== undefined) return failure;
   if (attempt?.step === "installing" && !hasVanished(pi)) {
+    // A Pi that already runs the new version is now testing it.
     return { state: pi.version === attempt.version ? "health-check" : "installing" };
   }
 
@@ -166,6 +169,7 @@ function findFailure(
   if (!rolledBack && !(attempt.step === "installing" && hasVanished(pi))) return undefined;
 
   const state = rolledBack ? "rolled-back" : "vanished";
+  // A failure with an older version, or from another round, no longer counts.
   if (target !== undefined && compareVersions(attempt.version, target.version) <= 0) {
     return belongsTo(attempt, target) ? { state, stops: target } : undefined;
   }

@@ -1,5 +1,5 @@
-// The API documents that describe a rollout and each Pi's progress, and the request that starts
-// one.
+// The API documents that describe a rollout, in which the Pis install a new version in turn, and
+// the request that starts one.
 
 import * as v from "valibot";
 import { VERSION_PATTERN } from "#base/text/version";
@@ -39,6 +39,7 @@ export const piUpdateSchema = v.object({
     "Pis are updated in groups called waves. This is the number of the Pi's wave, starting at " +
       "1, or null if the Pi isn't part of a rollout.",
   ),
+  // `round` tells apart several starts of the same version. It is empty for an automatic rollout.
   stops: described(
     v.nullable(v.object({ version: v.string(), round: v.string() })),
     "The rollout that this Pi has caused to stop.",

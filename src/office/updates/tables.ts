@@ -1,4 +1,6 @@
-// The tables that hold administrators' decisions to start, cancel or resume a rollout.
+// The replicated tables that hold administrators' decisions to start, cancel or resume a rollout,
+// which is an update of all Pis. In each table, the last writer wins (LWW), and changes appear in
+// the audit log with their value. A table with `singleKey` has just one row, whose key is `ONLY`.
 
 import * as v from "valibot";
 import { VERSION_PATTERN } from "#base/text/version";
@@ -7,6 +9,10 @@ import { nodeKey, ONLY, singleKey } from "#mesh/tables/keys";
 import { lwwMap } from "#mesh/tables/lww-map";
 
 const version = v.pipe(v.string(), v.regex(VERSION_PATTERN, "Enter a version such as 0.5.0."));
+/**
+ * Identifies one start of a rollout, so that the same version can be tried again. It is empty for a
+ * rollout that started automatically.
+ */
 const round = v.pipe(
   v.string(),
   v.regex(/^[\w-]{0,32}$/, 'Use up to 32 letters, digits, "-" and "_".'),

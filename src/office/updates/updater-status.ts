@@ -6,7 +6,10 @@ import * as v from "valibot";
 /** A Debian version without an epoch, such as `0.3.0+202612290512`. */
 const version = v.pipe(v.string(), v.regex(/^[0-9][0-9A-Za-z.+~-]{0,63}$/));
 
-/** The reasons why a request didn't result in the new version running. */
+/**
+ * The reasons why a request didn't result in the new version running. `locales/en/updates.json`
+ * explains them.
+ */
 export const UPDATE_REASONS = [
   // With the outcome `refused`:
   "no_source",
@@ -32,6 +35,7 @@ const resultSchema = v.object({
   /** Increases with each result on this Pi, so that two identical results can be told apart. */
   number: v.pipe(v.number(), v.safeInteger()),
   version,
+  /** The version that was installed before. */
   former: version,
   /**
    * - `updated`: the new version passed its health check.
@@ -61,7 +65,11 @@ export const updaterStatusSchema = v.object({
       version,
       /** The source's signed date when this Pi first saw the version, in seconds since 1970. */
       released_s: v.number(),
-      /** That date for the first release in a quick series that this Pi hasn't installed. */
+      /**
+       * If several releases followed each other quickly, the date of the first one that this Pi
+       * hasn't installed. Automatic updates wait for a release to age, and this date limits how
+       * long new releases can prolong that wait.
+       */
       series_s: v.number(),
     }),
   ),
@@ -69,7 +77,7 @@ export const updaterStatusSchema = v.object({
   failed_polls: v.number(),
   /** Whether a system update is waiting for the machine to be restarted. */
   needs_restart: v.boolean(),
-  /** Set from the start of the download until there is a result. */
+  /** The update in progress. It is set from the start of the download until there is a result. */
   health_check: v.nullable(v.object({ version, former: version })),
   /** The result of the last `update` request. */
   result: v.nullable(resultSchema),

@@ -1,5 +1,9 @@
 // The service behind the `updates` feature. It regularly publishes the status of this Pi's updater,
-// and asks the updater to install a version or restart the machine when that is due.
+// and asks the updater to install a version or restart the machine when that is due. The updater is
+// a separate service that runs as root, and only exists if the Debian package is installed.
+//
+// A rollout updates all Pis, a few at a time. Its `target` is the version to install, `places`
+// holds each Pi's state, and `turns` lists the Pis that may install now.
 
 import { equalBytes } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
@@ -34,6 +38,9 @@ const STUCK_MS = HOUR_MS;
 export class Updates implements Service {
   /** The last valid status of this Pi's updater. */
   status: UpdaterStatus | undefined;
+  /**
+   * Builds this Pi's report, and begins an update attempt once this Pi's turn has lasted a while.
+   */
   private readonly ownUpdater: OwnUpdater;
   /** The Pis that the rollout waits for, and since when on this Pi's monotonic clock. */
   private awaited = new Map<NodeId, Millis>();
@@ -121,18 +128,20 @@ export class Updates implements Service {
 
     // A restart would spoil a health check, so it waits for the result.
     if (report.attempt?.step !== "installing" && this.takeRestartRequest()) {
-      // Passing no target resets the wait before an update, and begins nothing.
+      // Passing undefined means that it isn't this Pi's turn, so its wait before an update starts
+      // over.
       this.ownUpdater.begin(undefined, nowMs);
       this.request(updater, "restart");
       return;
     }
 
-    // Save the attempt to the SD card before requesting the update. Otherwise, the Pi could vanish
-    // without stopping the rollout, or retry the same version for ever.
+    // `begin` only returns an attempt once this Pi's turn has lasted long enough.
     const attempt = this.ownUpdater.begin(
       turns.includes(self) ? rollout?.target : undefined,
       nowMs,
     );
+    // Save the attempt to the SD card before requesting the update. Otherwise, the Pi could vanish
+    // without stopping the rollout, or retry the same version for ever.
     if (attempt && this.store({ ...report, attempt })) {
       this.request(updater, `update ${attempt.version}`);
     }

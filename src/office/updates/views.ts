@@ -1,4 +1,9 @@
 // Presents the state of a rollout as an API document, and as problems that need attention.
+//
+// A rollout installs one version (its `target`) on the Pis in numbered groups, called waves. Each
+// Pi has a "place" in it, with its `state` and its `wave`. If the Pi's update has failed and halted
+// a rollout, the place's `stops` holds that rollout's target. Each Pi also publishes a "report"
+// about its last attempt and its "source", which is the apt repository that it installs from.
 
 import { type Fault, fault } from "#base/problems/fault";
 import type { Problem } from "#base/problems/problem";
@@ -24,6 +29,7 @@ export function updatesDocument(updates: Updates): UpdatesDocument {
   const automatic = updates.isAutomatic();
   const newest = updates.status?.newest;
 
+  // `round` identifies the rollout, and has a fixed value for those that start automatically.
   const wasStartedByAdministrator = target !== undefined && target.round !== AUTOMATIC;
   const willInstallAutomatically = automatic && available !== updates.cancelledVersion();
 
@@ -35,6 +41,7 @@ export function updatesDocument(updates: Updates): UpdatesDocument {
       : null,
     available: available ?? null,
     automatic,
+    // A release is only installed automatically after a waiting period, which ends at `ripeWallMs`.
     automatic_from:
       willInstallAutomatically && newest && newest.version === available
         ? instant(ripeWallMs(newest))
@@ -97,6 +104,8 @@ function piDocument(updates: Updates, pi: NodeView, place?: RolloutPlace): PiUpd
   const { id, name, version } = pi;
   const { attempt, needsRestart, boot } = updates.reportOf(id) ?? {};
   const reason = attempt?.reason;
+  // A failed attempt no longer matters once the Pi runs that version or a later one, and isn't
+  // halting a rollout.
   const isFailureResolved =
     attempt && !place?.stops && compareVersions(version, attempt.version) >= 0;
   return {
@@ -127,10 +136,12 @@ function availableVersion(updates: Updates, pis: readonly NodeView[], target?: U
   const newest = ownReport?.newest ?? known.sort(compareVersions).at(-1);
   if (newest === undefined) return undefined;
 
-  // A version that was mistyped or withdrawn must not hide the real releases.
-  const isMissing =
+  // Normally, only a release that is newer than the target is offered. But a target that the source
+  // doesn't have, such as a mistyped 9.0.0, must not hide the real releases.
+  const isTargetMissing =
     ownReport?.attempt?.reason === "not_in_source" && ownReport.attempt.version === target?.version;
-  const isOlder = ({ version }: { version: string }) => compareVersions(version, newest) < 0;
-  const supersedesTarget = target === undefined || isOlder(target) || isMissing;
-  return supersedesTarget && withSource.some(isOlder) ? newest : undefined;
+  const isOlderThanNewest = ({ version }: { version: string }) =>
+    compareVersions(version, newest) < 0;
+  const supersedesTarget = target === undefined || isOlderThanNewest(target) || isTargetMissing;
+  return supersedesTarget && withSource.some(isOlderThanNewest) ? newest : undefined;
 }

@@ -1,4 +1,5 @@
-// In 0.5.0, a destination chose between "advice" and "alerts". It now chooses severities.
+// Migrates the `events` setting of notification destinations, such as a Slack channel. In version
+// 0.5.0, it listed "advice" and "alerts". It now lists severities.
 
 import { ok, type Result } from "#base/result";
 import type { WriteRefusal } from "#base/service";
@@ -13,7 +14,10 @@ const SEVERITIES_BY_EVENT = new Map<unknown, readonly string[]>([
   ["alerts", ["critical", "warning"]],
 ]);
 
-/** Converts the stored destinations. A change that someone makes at the same time wins. */
+/**
+ * Converts the stored destinations. It writes with `setFallback`, so that the converted value loses
+ * to any change that a person makes on another Pi at the same time.
+ */
 export function convertStoredEvents(context: FeatureContext): Result<void, WriteRefusal> {
   for (const { key, value } of settingsTable.rows(context.replica)) {
     const events = EVENTS_KEY.test(key) && convertEvents(value.value);

@@ -19,8 +19,12 @@ type UpgradeStep = (context: FeatureContext) => Result<void, WriteRefusal>;
 
 export const upgradeFeature: Feature<FeatureContext> = {
   tables: [chosenSensorTable, modesConvertedTable],
+  // When a room gets a new thermostat, it must not inherit a mode that was converted for an old
+  // one.
   impliedChanges: (changes, { replica }) => outdatedModeChanges(changes, replica),
   create(context) {
+    // In 0.5.0, a thermostat could be on without a stored mode. Find these thermostats now, before
+    // the mesh starts and brings in newer data, in which a missing mode means off.
     const modes = findImplicitModes(context.replica);
     const steps = [
       convertStoredChoices,

@@ -1,7 +1,9 @@
 // Converts an office file that 0.5.0 exported, before the import validates it.
 //
-// In that version, a room could choose a single sensor for each kind of reading, as in `sensors: {
-// temperature: desk }`. Today, each device says whether it counts for its room.
+// In that version, a room could choose a single sensor for each kind of reading, such as the device
+// `desk` for its temperature. Today, each device says whether it counts for its room, so that
+// choice becomes `counts_for_room` settings under which only `desk` counts for the temperature. The
+// `events` of notification destinations are converted as well.
 
 import * as v from "valibot";
 import { ROOM_KINDS } from "#base/readings/kind";
@@ -28,8 +30,8 @@ const choicesSchema = v.record(
 
 /**
  * Replaces `rooms.ROOM.sensors` with the devices' `counts_for_room`, in place, and returns the
- * mistakes in those sections. `keptDevices` has the exported settings of the office's devices,
- * unless the import removes the devices that the file doesn't list.
+ * mistakes in those sections. `keptDevices` has the settings of the office's existing devices, by
+ * ID. It is empty if the import removes the devices that the file doesn't list.
  */
 export function convertOldFile(
   context: FeatureContext,
@@ -54,7 +56,8 @@ export function convertOldFile(
       mistakes.push({ ...mistake, keys: [...keys, ...mistake.keys] });
     }
 
-    // A choice also rules out the sensors that the file doesn't list.
+    // Choosing one sensor also rules out existing sensors that the file doesn't list. Add those to
+    // the file, so that their settings can be changed.
     const deviceEntries: Record<string, unknown> = { ...keptDevices, ...mappingOf(file.devices) };
     file.devices = deviceEntries;
 
@@ -88,6 +91,7 @@ function placeDevices(
   kept: Values,
 ): PlacedDevice[] {
   const pis = context.use(nodesFeature).list();
+  // A device without a room is in the room of its Pi, which the file names by ID or by name.
   const roomsOfPis = new Map<unknown, string>();
   for (const { id, room } of pis) roomsOfPis.set(id, room).set(piName(pis, id), room);
 

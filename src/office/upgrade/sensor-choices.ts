@@ -1,10 +1,8 @@
-// Converts "Use only this sensor" from 0.5.0, by ruling out the room's other sensors of that kind.
+// Migrates the option "Use only this sensor" of version 0.5.0, which is called a choice here. Each
+// device now has the setting `counts_for_room` instead. If a room had chosen thermometer A over B,
+// we turn that setting off for B's temperature, and leave B's humidity as it is.
 //
-// Thermometers that 0.5.0 added automatically need no conversion. They aren't marked as
-// unconfirmed, so they go on counting.
-//
-// That option is called a choice here. A sensor is ruled out through its device's setting
-// `counts_for_room`, so that it no longer contributes to the room's value.
+// Rooms without a choice need no conversion, because their sensors go on counting.
 
 import type { Kind } from "#base/readings/kind";
 import { ok, type Result } from "#base/result";
@@ -21,7 +19,10 @@ import { roomsFeature } from "../rooms/feature.ts";
 import { passagesTable } from "../rooms/tables.ts";
 import { chosenSensorTable } from "./tables.ts";
 
-/** One kind of reading from a sensor, whose key is `ID` or `ID.PART`. */
+/**
+ * One kind of reading from a sensor. `sensorKey` is the device's ID, followed by `.PART` if the
+ * device has several sensors.
+ */
 interface Channel {
   readonly room: string;
   readonly kind: Kind;
@@ -98,6 +99,8 @@ function channelsOf({ use }: FeatureContext, device: PlacedDevice, chosen: Chann
   const readings = use(roomsFeature).readingsOf(id);
   if (readings.length > 0) return readings.map(withRoom);
 
+  // There are no readings, so guess the channels. Any other device gets one, under its plain ID.
+  // The chosen device also gets the chosen channel, or only that one if it has the form `ID.ROOM`.
   const wholeDevice = withRoom({ ...chosen, sensorKey: id });
   if (deviceOfSensor(chosen.sensorKey) !== id) return [wholeDevice];
   return chosen.sensorKey === `${id}.${chosen.room}` ? [chosen] : [wholeDevice, withRoom(chosen)];
@@ -119,6 +122,7 @@ function countedAnyway(
   return hasPassages || settings.platform === "door_counter";
 }
 
+/** Returns a channel's name in `counts_for_room`, such as "temperature" or "left.temperature". */
 function nameOf({ sensorKey, kind }: Channel): string {
   return channelOf(sensorKey, kind);
 }

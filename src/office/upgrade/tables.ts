@@ -17,7 +17,10 @@ export const chosenSensorTable = lwwMap({
   example: { key: { room: "lab", kind: "temperature" }, value: "air" },
 });
 
-/** How many thermostat modes of 0.5.0 a Pi has converted. Each Pi writes this only once. */
+/**
+ * Marks that a Pi has converted the thermostat modes of 0.5.0. Once any Pi has a row here, the
+ * conversion never runs again. `count` (field number 1) is the number of converted modes.
+ */
 export const modesConvertedTable = singleWriterTable({
   name: "modes-converted",
   key: singleKey,

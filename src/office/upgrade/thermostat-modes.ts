@@ -1,8 +1,9 @@
-// In 0.5.0, any target, preset or comfort temperature turned on a thermostat that had no stored
-// mode. This step stores the modes of those thermostats, so that they stay on.
+// A data migration from version 0.5.0. In that version, any target, preset or comfort temperature
+// turned on a thermostat that had no stored mode. This step "converts" such an implicit mode into a
+// stored one, so that the thermostat stays on.
 //
 // Today the same rows describe a thermostat that is off, so the step must never run on newer data.
-// Each Pi therefore records that it has run.
+// Each Pi therefore records in `modesConvertedTable` that it has run.
 
 import type { Change } from "#base/change";
 import { ok, type Result } from "#base/result";
@@ -66,8 +67,12 @@ export function storeImplicitModes(
 }
 
 /**
- * Returns the changes that keep a converted mode away from a room's new thermostat. A Pi that has
- * been off for a long time can still convert the mode of a heater that was deleted in the meantime.
+ * Returns a deletion of the mode for each room that gets its first heater or cooler from `changes`,
+ * and still has a chosen temperature.
+ *
+ * Suppose that a Pi with 0.5.0 is off while the lab's heater is deleted and a new one is added.
+ * When that Pi returns and is updated, it converts the old heater's mode, which would turn on the
+ * new thermostat. A stored deletion prevents that, because it wins over a converted mode.
  */
 export function outdatedModeChanges(changes: readonly Change[], replica: Replica): Change[] {
   const before = equipmentByRoom(replica);
@@ -75,10 +80,10 @@ export function outdatedModeChanges(changes: readonly Change[], replica: Replica
   return [...predictEquipment(changes, replica).keys()].flatMap((room) => {
     if (before.has(room) || !hasChosenTemperature(replica, room)) return [];
 
-    // A mode that this Pi already knows is deleted by `unusedModeChanges`.
     const key = { room, field: "mode" } as const;
 
-    // A change without a value stores a deletion, which wins over a mode that is converted later.
+    // A change without a value is a deletion. If a mode is already stored, `unusedModeChanges`
+    // deletes it, so there is nothing to add here.
     return thermostatTable.row(replica, key) ? [] : thermostatTable.change(key);
   });
 }

@@ -29,9 +29,10 @@ import { endWaiting, noteWaiting } from "./waiting-file.ts";
 /** The file in the data folder to which installers write "CODE", "CODE ADDRESS" or "new". */
 export const JOIN_FILE = "join-code";
 /**
- * How long to look for an office before creating one. On an established network, DNS-SD responds
- * within a second. A network that has only just come up may need 30 s before it carries packets.
- * With no network at all we wait longer, because a cable or Wi-Fi may still be connected.
+ * How long to look for an office before creating one, depending on the state of the network:
+ * - "old": on an established network, other Pis respond within a second.
+ * - "new": a network that has only just come up may need 30 s before it carries packets.
+ * - "none": someone may be about to connect a cable or the Wi-Fi.
  */
 const LOOK_AROUND_MS = { old: 5 * SECOND_MS, new: 45 * SECOND_MS, none: 3 * MINUTE_MS };
 /** Someone who is only trying Watercooler waits this long, which is enough for two mDNS queries. */
@@ -65,8 +66,9 @@ export interface EnterPorts {
 
 /**
  * Returns this Pi's membership, and obtains one first if necessary. If `JOIN_FILE` contains a code,
- * the Pi joins with it. Otherwise it creates an office if it can't find one, or waits for a person
- * if it can. Fails if it is aborted, or if the data folder can't be read or written.
+ * the Pi joins with it. Without a code, it looks for an office. If there is one, it waits for a
+ * person to supply a code, and otherwise it creates a new office. Fails if it is aborted, or if the
+ * data folder can't be read or written.
  */
 export async function enterOffice(
   entering: Entering,
@@ -96,6 +98,7 @@ export async function enterOffice(
       const intent = word === "" || word === "new" ? ok(undefined) : readJoinIntent(word, host);
       const found =
         word === "new" ? "none" : await search(entering, intent, { ...ports, haveFilesChanged });
+      // Both cases save a membership, which the next pass of the loop reads and returns.
       if (found === "none") makeOffice(entering, ports.log);
       else if (found !== undefined) saveMembership(dataDir, found, ports.log);
     }
@@ -116,11 +119,13 @@ async function search(
 ): Promise<Membership | "none" | undefined> {
   const { mesh, isInstalled, isAdHoc } = entering.config;
   const { clock, log, signal } = ports;
+  // `intent` is the parsed join code. An invalid one counts too, so a typo doesn't create an
+  // office.
   const hasCode = !intent.ok || intent.value !== undefined;
   if (!hasCode && mesh.discovery === "off" && mesh.peers.length === 0) return "none";
 
   const seeker = new OfficeSeeker(entering, intent.ok ? intent.value : undefined, ports);
-  // Only the service starts while the machine boots. Other nodes take the network as it is.
+  // Only an installed service starts during boot, when the network may still be coming up.
   const watch = isInstalled ? new NetworkWatch(clock) : undefined;
   await seeker.start();
 
@@ -132,8 +137,9 @@ async function search(
       const nowMs = clock.monotonicMs();
       const { network, sinceMs } = watch?.state() ?? { network: "old", sinceMs: Infinity };
 
-      // `isAdHoc` means that someone is only trying Watercooler. `sinceMs` is the time since the
-      // network last changed, so the wait starts again after every change.
+      // `isAdHoc` means that someone is only trying Watercooler, and `hasHints` that we know an
+      // address at which a Pi might be. `sinceMs` is the time since the network last changed, so
+      // the wait starts again after every change.
       const waitMsMax =
         isAdHoc && !seeker.hasHints ? TRIAL_LOOK_AROUND_MS : LOOK_AROUND_MS[network];
       const isAlone = !hasCode && seeker.seen === undefined;

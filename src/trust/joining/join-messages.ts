@@ -1,6 +1,9 @@
-// The messages of the join protocol, and the member's side of the exchange. A new Pi connects to a
-// member, reads its greeting, sends a permit, and receives one answer. The permit is bound to the
-// key that TLS has verified, so no one else can use it. `seek-office.ts` is the new Pi's side.
+// The messages with which a new Pi joins an office, and the existing member's side of the exchange.
+// `seek-office.ts` is the new Pi's side.
+//
+// The new Pi connects to a member, reads its greeting, and sends a permit, which proves that it has
+// a join code. The permit is bound to the key that TLS has verified, so no one else can use it. The
+// answer is either a refusal or a credential, which is the new Pi's proof of membership.
 
 import { bytes, oneOf, optional, record } from "#base/bytes/tlv";
 import type { NodeId } from "#base/id";
@@ -10,7 +13,10 @@ import { nodeIdField } from "#mesh/tables/single-writer-table";
 import { type Admissions, JOIN_REFUSALS } from "../members/admissions.ts";
 import { permitRecord } from "../members/credential.ts";
 
-/** The greeting isn't signed, so the new Pi has to verify the credential that it receives. */
+/**
+ * Names the member's office. The greeting isn't signed, so the new Pi can only trust it after
+ * verifying the credential in the answer.
+ */
 export const greetingRecord = record({ office: nodeIdField(1) });
 
 /** The member's answer. If both fields are missing, the member is busy. */

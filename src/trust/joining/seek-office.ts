@@ -85,7 +85,7 @@ export class OfficeSeeker {
   seen: Address | undefined;
   /**
    * The last refusal. It isn't final, because the member's clock may be wrong, or the code may not
-   * have reached that member yet.
+   * have reached that member yet. `isUnknown` means that the member didn't recognise the code.
    */
   refusal: { readonly text: string; readonly isUnknown: boolean } | undefined;
   /**
@@ -145,17 +145,23 @@ export class OfficeSeeker {
     const { clock } = this.ports;
     const due = [...this.candidates].filter(([, { dueMs }]) => dueMs <= clock.monotonicMs());
     for (const [address, candidate] of due.slice(0, REQUESTS_MAX - this.pendingRequests)) {
+      // The address must not become due again while its request is in progress.
       candidate.dueMs = Number.POSITIVE_INFINITY;
       this.pendingRequests += 1;
       void this.ask(address).then(() => {
         this.pendingRequests -= 1;
         candidate.dueMs = clock.monotonicMs() + candidate.pauseMs;
+        // Only discovered addresses back off. The one that a person gave is retried every second.
         if (address !== this.intent?.address)
           candidate.pauseMs = Math.min(RETRY_MS_LAST, candidate.pauseMs * 2);
       });
     }
   }
 
+  /**
+   * Makes one attempt, and records the outcome in the public fields. The other Pi first sends a
+   * greeting with its office's ID. We reply with a permit, and get a credential or a refusal.
+   */
   private async ask(address: Address): Promise<void> {
     const { identity, certificatePem } = this.entering;
     let office: NodeId | undefined;
@@ -167,7 +173,7 @@ export class OfficeSeeker {
         const decoded = greetingRecord.decode(greeting);
         office = decoded.ok ? decoded.value.office : undefined;
         if (office !== undefined) this.seen = address;
-        return this.request(address, office);
+        return this.buildPermit(address, office);
       },
     });
 
@@ -195,7 +201,7 @@ export class OfficeSeeker {
     }
   }
 
-  private request(address: Address, office: NodeId | undefined): Result<Uint8Array> {
+  private buildPermit(address: Address, office: NodeId | undefined): Result<Uint8Array> {
     const { config, identity } = this.entering;
     const code = this.intent?.code;
     if (office === undefined) return err(`${address} is not a Watercooler Pi. Check the address.`);

@@ -64,10 +64,11 @@ function matchesKey(pem: string, identity: Identity): boolean {
   }
 }
 
-/** Runs the certificate script in a separate process, and returns its output. */
-async function mint(input: string, script: string): Promise<string> {
+/** Runs the script in a separate process, and returns one certificate for each key, as PEM text. */
+async function mint(privateKeysPem: string, script: string): Promise<string> {
   const running = promisify(execFile)(process.execPath, [script], { timeout: MINT_MS_MAX });
-  running.child.stdin?.on("error", () => {}).end(input);
+  // Writing fails if the script exits early. Ignore that, because its exit is reported below.
+  running.child.stdin?.on("error", () => {}).end(privateKeysPem);
   const { stdout } = await running.catch(({ stderr = "", code }: ExecException) => {
     throw new Error(stderr.trim().split("\n").at(-1) || `exit code ${code}`);
   });

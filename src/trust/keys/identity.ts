@@ -84,7 +84,7 @@ export function loadOrCreateIdentity(dataDir: string): Result<Identity> {
   let pem: string | undefined;
   try {
     pem = readIfThere(path);
-    if (pem !== undefined) closeToOthers(path);
+    if (pem !== undefined) restrictToOwner(path);
     if (pem === undefined) pem = createSecret(path, generateKeyPem());
   } catch (error) {
     return err(`Can't read or create ${path}: ${(error as Error).message}`);
@@ -99,7 +99,7 @@ export function loadOrCreateIdentity(dataDir: string): Result<Identity> {
 }
 
 /** Makes the key unreadable for other users. Manual copies often have looser permissions. */
-function closeToOthers(path: string): void {
+function restrictToOwner(path: string): void {
   try {
     if ((statSync(path).mode & 0o077) !== 0) chmodSync(path, 0o600);
   } catch {
@@ -146,7 +146,8 @@ export function createSecret(path: string, text: string): string {
 function writeDraft(path: string, text: string): string {
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
   const draft = `${path}.${process.pid}.new`;
-  // We may be running under sudo, and the service's user could have planted a symlink here.
+  // We may be running under sudo, and the service's user could have planted a symlink here. So
+  // delete it, and use "wx", which fails if anything has appeared there again.
   rmSync(draft, { force: true });
   writeFileSync(draft, text, { mode: 0o600, flag: "wx", flush: true });
   return draft;

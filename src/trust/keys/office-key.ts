@@ -1,5 +1,6 @@
-// The office's key is the root of trust. Its private half signs the first Pi's admission and is
-// then discarded. Its public half is the office's id, against which all credentials are verified.
+// The office's key is the root of trust. Its private half signs the record that makes the first Pi
+// a member, and is then discarded. Its public half is the office's id, against which every Pi's
+// proof of membership is verified.
 
 import { createHash, randomBytes } from "node:crypto";
 import type { NodeId } from "#base/id";
@@ -12,7 +13,7 @@ export function newOfficeKey(): Identity {
   return identityOfSeed(randomBytes(SEED_BYTES));
 }
 
-/** Returns the functions that verify signatures in an office, using Node's OpenSSL. */
+/** Bundles an office's id, which is its public key, with the functions that check signatures. */
 export function officeKey(office: NodeId): OfficeKey {
   const hash = (bytes: Uint8Array) => new Uint8Array(createHash("sha256").update(bytes).digest());
   return { office, verify: createVerifier(), hash };

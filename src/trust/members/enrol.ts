@@ -1,4 +1,5 @@
-// Sets up members without the join protocol, for nodes that start together on one machine.
+// Makes nodes members of an office without a join code. This is for nodes that start together on
+// one machine, as in the demo.
 
 import { type Identity, loadOrCreateIdentity } from "../keys/identity.ts";
 import { firstCredential } from "./credential.ts";
@@ -24,6 +25,7 @@ export function enrol(
   if (!saved.ok) throw new Error(saved.error);
   if (saved.value !== undefined) return identity.value;
 
+  // Each node gets the kind of proof of membership that only an office's first Pi normally has.
   const credential = firstCredential(office, identity.value.id, names, rank);
   writeMembership(dataDir, { mesh: office.id, credential, contacts: [] });
   return identity.value;

@@ -30,10 +30,13 @@ export const membersFeature: Feature<{ context: FeatureContext; keptPackage: Kep
     fullAccessOperation,
     ...packageOperations,
   ],
+  // When an administrator is removed, the IDs listed to keep must be their own tokens or join
+  // codes.
   checkChanges: (changes, { context }) => checkKeptIds(changes, context.replica),
   problems: (_members, context) => [...otherSubnetNotice(context), ...reportNewCodes(context)],
   create(context) {
     context.run({ faults: () => [...otherOffice(context), ...overusedCode(context)] });
+    // The copy of the Debian package that this Pi serves to new Pis.
     const keptPackage = new KeptPackage(context.config.updateDir, context.version, context.clock);
     return { context, keptPackage };
   },
@@ -47,6 +50,7 @@ function otherOffice({ discovery }: FeatureContext): readonly Fault[] {
 
 /** Reports a code that was used too often. During a partition, each side counts uses separately. */
 function overusedCode({ replica }: FeatureContext): readonly Fault[] {
+  // `uses` is how many Pis a code allows, and `used` is how many have joined with it.
   const overused = unrevokedCodes(replica)
     .map(({ key, value: { uses } }) => ({ used: usersOf(replica, key).size, uses }))
     .find(({ used, uses }) => used > uses);

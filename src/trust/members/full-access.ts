@@ -50,7 +50,9 @@ type Removal = v.InferOutput<typeof removalQuery>;
 /** Whoever gave the access, by creating an item or by choosing a password. */
 type Grantor = Pick<Creation, "name" | "administrator" | "token">;
 
-/** One way into the office. */
+/**
+ * Something that gives access: an administrator's account, a session, a token, a join code or a Pi.
+ */
 interface Grant {
   readonly fields: Omit<FullAccessDocument, "created_at" | "is_in_use" | "on_removal">;
   readonly sinceMs: Millis | undefined;
@@ -58,7 +60,10 @@ interface Grant {
   readonly created?: Creation | undefined;
   /** The id of the administrator to whom a session belongs. */
   readonly owner?: string;
-  /** The id of the administrator who chose an account's password, or of a Pi's admitter. */
+  /**
+   * For an account, the ID of the administrator who chose its password. For a Pi, the ID of the Pi
+   * through which it joined.
+   */
   readonly sponsor?: string | undefined;
 }
 
@@ -70,6 +75,8 @@ export const fullAccessOperation: Operation = operation({
   returns: list(fullAccessSchema),
   run: ({ query, caller, context }) => {
     const { replica, self, use } = context;
+    // The IDs that this request itself relies on: this Pi, the caller's credential and their
+    // account.
     const inUse = [self, caller.credential, caller.administrator];
     // A Pi that has already been removed can still be reviewed by its ID.
     const pi = query.node && findNode(query.node, use(nodesFeature));
@@ -125,11 +132,15 @@ function collectAdministrators({ replica }: FeatureContext): Grant[] {
   });
 }
 
-/** Returns whoever else issued an administrator's password, and may still know it. */
+/**
+ * Returns the other person or the token that set an administrator's password, and may still know
+ * it.
+ */
 function findPasswordSetter(replica: Replica, administrator: string): Grantor | undefined {
   const author = passwordTable.row(replica, administrator)?.author;
   if (author === undefined || author.id === administrator) {
-    // The last reset still counts, because its author could have made the later change as well.
+    // The password seems to be the owner's choice. But if Nora reset Bea's password earlier, Nora
+    // could have signed in as Bea and made that change too, so Nora still counts.
     const reset = findLastReset(replica, administrator);
     return reset && { name: reset.resetBy, administrator: reset.resetAdministrator };
   }
@@ -210,6 +221,7 @@ function describeGrantor(replica: Replica, { name, administrator, token }: Grant
   return {
     name: (removal ?? administratorTable.get(replica, administrator))?.name ?? name,
     is_removed: removal !== undefined,
+    // If a token gave the access, the recorded `name` is the token's name.
     ...(token !== undefined && { token: name }),
   };
 }

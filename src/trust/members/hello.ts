@@ -34,6 +34,7 @@ export function encodeHello(sender: OwnHello): Uint8Array {
   return hello.encode({
     versionMin: WIRE_VERSION_MIN,
     versionMax: sender.version ?? WIRE_VERSION,
+    // The ID of a mesh is a public key in text form, and is sent as the key's 32 bytes.
     mesh: keyOfNodeId(sender.mesh.id) ?? new Uint8Array(32),
     boot: sender.boot,
     addresses: sender.addresses.slice(0, ADDRESSES_MAX),
@@ -50,23 +51,24 @@ export function judgeHello(
   mesh: Pick<Mesh, "id" | "refusalOf">,
   peer: NodeId,
   received: Uint8Array,
-  version: number = WIRE_VERSION,
+  ownVersionMax: number = WIRE_VERSION,
 ): Result<PeerHello, ConnectionFailure> {
   const decoded = hello.decode(received);
   if (!decoded.ok) return err("bad-hello");
 
   const content = decoded.value;
-  if (content.versionMin > version || content.versionMax < WIRE_VERSION_MIN)
+  if (content.versionMin > ownVersionMax || content.versionMax < WIRE_VERSION_MIN)
     return err("bad-hello");
   if (nodeIdOfKey(content.mesh) !== mesh.id) return err("not-member");
 
+  // The credential is the peer's signed proof of membership.
   const refusal = mesh.refusalOf(peer, content.credential);
   if (refusal !== undefined) return err(refusal);
 
   return ok({
     boot: content.boot,
     addresses: content.addresses,
-    version: Math.min(content.versionMax, version),
+    version: Math.min(content.versionMax, ownVersionMax),
     credential: content.credential,
   });
 }

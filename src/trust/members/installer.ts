@@ -15,6 +15,7 @@ interface InstallerFacts {
   readonly piName: string;
   /** The contents of Watercooler's apt source file. It is empty if there are no releases. */
   readonly aptSource: string;
+  /** The Watercooler package that this Pi can serve itself, if it has one. */
   readonly file: PackageFile | undefined;
   /** The URLs of this Pi's API, with the HTTP ones first. */
   readonly urls: readonly string[];
@@ -24,6 +25,7 @@ interface InstallerFacts {
 
 /** Returns the download sources. A source is null if it's missing or unsafe in a shell command. */
 export function installerDocument(facts: InstallerFacts): InstallerDocument {
+  // These are the schemas of the response's fields. They reject text that is unsafe in a shell.
   const { entries } = installerSchema;
 
   // The source file has a line such as `URIs: https://example.com/releases`.

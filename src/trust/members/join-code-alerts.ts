@@ -16,11 +16,14 @@ const SETUP_MS = HOUR_MS;
 /** Returns one alert for each creator of recent codes, so that adding 20 Pis doesn't raise 20. */
 export function reportNewCodes(context: FeatureContext): readonly Problem[] {
   const { replica } = context;
-  // Revoking a code after joining with it must not end the alert.
+  // A code gives access while a Pi that joined with it hasn't been removed ("retired"), or while it
+  // can admit another Pi. An intruder therefore can't end the alert by revoking the code after
+  // joining with it.
   const givesAccess = (id: string) =>
     [...usersOf(replica, id)].some((node) => !replica.isRetired(node)) ||
     listOpenCodes(context).some(({ key }) => key === id);
 
+  // `deservesAlert` is true for a recent code that one of the administrators may not know about.
   const creators = joinCodeTable
     .rows(replica)
     .filter(

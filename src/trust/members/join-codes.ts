@@ -1,5 +1,5 @@
-// The API operations for join codes, and the rules that decide whether a code is still valid.
-// `join-code.ts` defines the format of the code itself.
+// The API operations for join codes, which let new Pis join the office, and the rules that decide
+// whether a code is still valid. `join-code.ts` defines the format of the code itself.
 
 import * as v from "valibot";
 import type { Change } from "#base/change";
@@ -39,7 +39,10 @@ export function usersOf(replica: Replica, code: string): Set<NodeId> {
   return new Set(admissions.map(({ key }) => key.node));
 }
 
-/** Returns "open" if a join code can admit another Pi after `used` uses, or else why it can't. */
+/**
+ * Returns "open" if a join code can admit another Pi after `used` uses, or else why it can't. It
+ * has expired as soon as either this Pi's clock or the office's agreed time says so.
+ */
 export function decideCodeState(
   context: NodeContext,
   row: CodeRow,
@@ -57,8 +60,9 @@ export function unrevokedCodes(replica: Replica): CodeRow[] {
 }
 
 /**
- * Returns the join codes that can admit another Pi. This only uses the office's time, because other
- * Pis still accept a code that has only expired on this Pi's fast clock.
+ * Returns the join codes that can admit another Pi anywhere in the office. Unlike
+ * `decideCodeState`, this ignores our own clock. If that clock is ahead, other Pis still accept a
+ * code that has expired here.
  */
 export function listOpenCodes(context: FeatureContext): CodeRow[] {
   const { replica } = context;
@@ -68,14 +72,15 @@ export function listOpenCodes(context: FeatureContext): CodeRow[] {
   );
 }
 
+/** Whether a code was revoked directly, or by the removal of the administrator who created it. */
 function isRevoked(replica: Replica, { key, value }: CodeRow): boolean {
   return revokedCodeTable.get(replica, key) ?? isRevokedWithCreator(replica, key, value.created);
 }
 
 /**
- * Throws `Refused` with 422 if the removal of an administrator asks to keep an id that isn't one of
- * their API tokens or join codes. Otherwise, a typo would permanently revoke the one that was meant
- * to be kept.
+ * Removing an administrator revokes their API tokens and join codes, except for the IDs in `kept`.
+ * This throws `Refused` with 422 if one of those IDs isn't theirs. Otherwise, a typo would
+ * permanently revoke the one that was meant to be kept.
  */
 export function checkKeptIds(changes: readonly Change[], replica: Replica): void {
   for (const { key, value } of removedAdministratorTable.writtenBy(changes)) {
@@ -127,6 +132,7 @@ export const joinCodeOperations: readonly Operation[] = [
       const id = newId(context);
       const secret = context.secrets.randomBytes(SECRET_BYTES);
       const code = { secret, officeTag: tagOf(context.meshId) };
+      // The code is the seed of a key pair, and the office only stores the public key.
       const publicKey = identityOfSeed(seedOf(code)).id;
       const created = creationBy(context, caller);
 

@@ -31,6 +31,7 @@ export class KeptPackage {
   private readonly path: string;
   /**
    * The hash is cached, because unauthenticated requests must not make us reread the whole file.
+   * `stamp` combines the file's inode, size and change time, to detect that it has been replaced.
    */
   private hashed: { readonly stamp: string; readonly sha256: Promise<string> } | undefined;
   private readonly buckets = new Map<string, TokenBucket>();

@@ -1,5 +1,9 @@
 // The API operations that list the office's Pis, and that remove or replace a Pi. "Removing a Pi"
 // in `docs/internals/trust.md` explains what happens to a removed Pi's data.
+//
+// A new Pi is admitted by an existing one. Its credential has the whole `chain` of admissions, so
+// [A, B, C] means that A admitted B, and B admitted C. The replica calls a Pi whose entries it
+// holds an "origin", and a removed Pi "retired".
 
 import * as v from "valibot";
 import type { Change } from "#base/change";
@@ -122,8 +126,9 @@ export const memberOperations: readonly Operation[] = [
         throw new Refused(422, refusal("own-successor"));
       }
 
-      // We copy the Pi's surviving values before removing it, so that the copies reach the other
-      // Pis first. Otherwise, every Pi would make its own copies.
+      // Some of the Pi's entries, such as settings, must outlive it. We copy them before removing
+      // it, so that the copies reach the other Pis first. Otherwise, every Pi would make its own
+      // copies.
       if (old.id === self) checkOthersRemain(context);
       else mesh.keep(replica.survivorsOf(old.id));
 
@@ -135,6 +140,7 @@ export const memberOperations: readonly Operation[] = [
       // The removal comes last, so that the request can be repeated after a crash.
       return caller.change([
         ...codes.map(({ key }) => revokedCodeTable.change(key, true)),
+        // This freezes the Pi's history as it is published now.
         lastHistoryChange(replica, old.id),
         ...(successor ? handOver(replica, old, successor) : []),
         removalOf(context, old),
@@ -152,6 +158,7 @@ export function membersOf(context: FeatureContext): Member[] {
   for (const { key } of admittedTable.rows(replica)) {
     const { node, admitter } = key;
     const isKnown = replica.state(admitter) !== undefined || replica.isRetired(admitter);
+    // An admission by a removed Pi is only valid if the removal lists the admitted Pi as staying.
     if (isKnown && replica.isAdmissionValid(admitter, node)) admitters.set(node, admitter);
   }
   for (const { origin } of replica.origins()) {
@@ -208,7 +215,8 @@ function checkOthersRemain({ mesh, replica }: FeatureContext): void {
 
 /** Returns the change that removes a Pi. It lists the Pis that it admitted, which stay members. */
 function removalOf({ self, replica, joinedAs }: FeatureContext, { id, name }: Member): Change {
-  // The credential chains also name removed Pis through which current members joined.
+  // Find the Pis that directly follow this one in any chain. They can include removed Pis through
+  // which current members joined.
   const inChains = [...replica.origins()].flatMap(({ origin }) => {
     const chain = joinedAs(origin)?.chain ?? [];
     return chain.filter((_, index) => chain[index - 1] === id);

@@ -26,6 +26,7 @@ const schema = v.object({
 
 /** A node's stored membership, which consists of the office's id and the node's credential. */
 export interface Membership {
+  /** The ID of the office. */
   readonly mesh: NodeId;
   readonly credential: Uint8Array;
   /** Addresses of members, in addition to those that are configured or discovered on the LAN. */
@@ -41,6 +42,8 @@ export function membershipPath(dataDir: string): string {
 /** Fails for a data folder from version 0.4.0 or earlier. Call it before changing the folder. */
 export function checkDataFormat(dataDir: string): Result<void> {
   const stored = Object(parseJson(textOrEmpty(membershipPath(dataDir))));
+  // Only an old file has a credential but no `format`. A missing or unparsable file passes this
+  // check.
   if (stored.credential === undefined || stored.format !== undefined) return ok(undefined);
   return err(
     `The data in ${dataDir} is from Watercooler 0.4.0 or earlier, which this version can't read. ` +

@@ -1,5 +1,8 @@
 // Decides whether a node is a member of the office. The answer determines both who can connect and
 // whose entries the replica accepts.
+//
+// A node proves its membership with a credential. That is a signed chain from the office's first Pi
+// to the node, in which each Pi has admitted the next.
 
 import { toHex } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
@@ -38,12 +41,12 @@ export class Mesh {
   }
 
   /**
-   * Returns why a node with this credential is refused, or undefined for a member. A node also
-   * counts as removed if it joined through a removed node whose removal doesn't keep it.
+   * Returns why a node with this credential is refused, or undefined for a member. If A admitted B,
+   * then removing A also removes B, unless that removal says to keep B.
    */
   refusalOf(node: NodeId, encoded: Uint8Array): "not-member" | "peer-removed" | undefined {
     const { replica } = this;
-    const credential = this.read(encoded);
+    const credential = this.verifyCached(encoded);
     if (credential?.holder !== node) return "not-member";
     if (replica === undefined) return undefined;
     if (replica.isRetired(node)) return "peer-removed";
@@ -56,17 +59,18 @@ export class Mesh {
 
   /** Returns the verified credential from a node's own entries, if there is one. */
   credentialOf(node: NodeId): Credential | undefined {
+    // A node includes its credential in the entry that starts each series of its writes.
     const start = this.replica?.get(node, INCARNATION_KEY)?.entry;
-    const credential = start && this.credentialIn(start);
+    const credential = start && this.cachedCredentialIn(start);
     return credential?.holder === node ? credential : undefined;
   }
 
-  private readonly credentialIn = oncePer(({ value }: Entry) => {
+  private readonly cachedCredentialIn = oncePer(({ value }: Entry) => {
     const start = decodeIncarnationStart(value);
-    return start && this.read(start.credential);
+    return start && this.verifyCached(start.credential);
   });
 
-  private read(encoded: Uint8Array): Credential | undefined {
+  private verifyCached(encoded: Uint8Array): Credential | undefined {
     const cacheKey = toHex(this.key.hash(encoded));
     if (this.checked.has(cacheKey)) return this.checked.get(cacheKey);
 

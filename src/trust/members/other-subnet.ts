@@ -1,6 +1,8 @@
 // Tells administrators about the `access.networks` setting when a Pi joins from another subnet.
-// After a failover, or through an mDNS reflector, a browser could otherwise end up at a Pi that
-// doesn't accept it as a visitor.
+//
+// A Pi only accepts visitors from its own subnets and from those that the setting lists. After a
+// failover, or through an mDNS reflector, a browser can end up at a Pi in another subnet, which
+// would refuse it.
 
 import type { NodeId } from "#base/id";
 import { isPartOf } from "#base/network/private-networks";

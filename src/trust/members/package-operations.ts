@@ -1,5 +1,7 @@
 // The API operations with which a new Pi is installed from an existing one. An administrator asks
 // for the download sources, and the new Pi then fetches the package by its hash.
+//
+// `keptPackage` is this Pi's copy of the Debian package that it is running.
 
 import * as v from "valibot";
 import { textOrEmpty } from "#base/optional-file";
@@ -53,12 +55,14 @@ export const packageOperations: readonly Operation<{ keptPackage: KeptPackage }>
           'This Pi has no package with this hash. Use "Add a Pi" to get a new install command.',
         );
       }
+      // Counting the download returns false if this client has exceeded its rate limit.
       if (!keptPackage.countDownload(caller.clientKey ?? "")) {
         throw new Refused(
           429,
           "There have been too many downloads from this address. Try again in a minute.",
         );
       }
+      // The body is empty, because the file is streamed in its place.
       return new Encoded(PACKAGE_TYPE, "", { file });
     },
   }),

@@ -45,6 +45,7 @@ export const newJoinCodeSchema = v.object({
 });
 export type NewJoinCodeDocument = v.InferOutput<typeof newJoinCodeSchema>;
 
+/** The administrator, API token or root user that granted some access. */
 const grantor = v.object({
   name: described(
     v.string(),
@@ -54,6 +55,10 @@ const grantor = v.object({
   token: optionalField(v.string(), "The name of the administrator's API token, if one was used."),
 });
 
+/**
+ * One item in `GET /v1/full-access`, which lists everything that has full access to the office. The
+ * query can name an administrator or a Pi, to preview the effects of removing them.
+ */
 export const fullAccessSchema = v.object({
   kind: word(["administrator", "session", "token", "join-code", "pi"]),
   id: v.string(),

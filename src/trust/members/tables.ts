@@ -1,5 +1,13 @@
 // The replicated tables for join codes, admissions and removed Pis. Together with the credentials,
 // they determine who belongs to the office.
+//
+// A new Pi is admitted by an existing member. When that member is removed, the removal lists the
+// Pis that it had admitted so far as "staying". Those remain members, but the removed Pi can't
+// admit any others.
+//
+// In a table's declaration, `log` selects what the audit log records, `lists` names the API's live
+// lists to refresh, and `usesReserve` allows writes even on a Pi that has used up its storage
+// quota.
 
 import * as v from "valibot";
 import { type NodeId, parseNodeId } from "#base/id";
@@ -76,7 +84,10 @@ export const admittedTable = lwwMap({
   lists: ["access"],
 });
 
-/** The removed Pis. If several Pis remove the same Pi, only members listed by all of them stay. */
+/**
+ * The removed Pis. If a Pi is removed through several Pis, each writes its own row, and a Pi that
+ * it had admitted only stays if all of those rows list it.
+ */
 export const removedPiTable = lwwMap({
   name: "removed-pi",
   key: keyOfParts({ node: nodeKey, remover: nodeKey }),

@@ -17,10 +17,12 @@ import { decodeXiaomi, XIAOMI_MODELS, XIAOMI_UUID } from "./xiaomi.ts";
 export type { Decoded };
 
 /**
- * The decoders, in the order in which they are tried. BTHome is first, so that a forged packet in
- * another format can't hide an encrypted one. The formats that are recognised by the device's name
- * come next, because their values can look like another manufacturer's id. Xiaomi is last, because
- * BlueZ remembers a device's Xiaomi data even after its firmware has been replaced.
+ * The decoders, in the order in which they are tried. BlueZ, Linux's Bluetooth service, accumulates
+ * the data from a device's packets, so several decoders can match. The first one wins.
+ * - BTHome is first, so that a forged packet in another format can't hide an encrypted one.
+ * - Inkbird and ThermoPro are next. They are recognised by name, and their values can look like
+ *   another manufacturer's id.
+ * - Xiaomi is last, because BlueZ remembers its data even after the firmware has been replaced.
  */
 const DECODERS = Object.entries({
   bthome: decodeBthome,
@@ -67,7 +69,8 @@ export const PATTERNS: readonly { type: number; start: number; bytes: Uint8Array
     pattern(SERVICE_DATA, ...littleEndian(id)),
   ),
   ...[...BTHOME_HEADERS, ...QINGPING_HEADERS].map((header) => pattern(SERVICE_DATA, header)),
-  // The atc1441 format begins with the sender's address, which the pvvx format reverses.
+  // Match the maker's three bytes of the sender's address. The atc1441 format begins with that
+  // address, and the pvvx format with the reversed address, which puts them at offset 3.
   ...PVVX_MAKERS.flatMap((id) => [serviceDataAt(0, ...id), serviceDataAt(3, ...[...id].reverse())]),
   ...[...XIAOMI_MODELS.keys()].map((id) => serviceDataAt(2, ...littleEndian(id))),
   ...[...INKBIRD_NAMES, ...THERMOPRO_NAMES].map((name) => pattern(NAME, ...Buffer.from(name))),

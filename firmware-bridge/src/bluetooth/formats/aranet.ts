@@ -2,6 +2,7 @@
 
 import { type Decoder, dataOf } from "./format.ts";
 
+/** The manufacturer ID in Aranet's Bluetooth advertisements. */
 export const ARANET_ID = 0x0702;
 /** Other Aranet models have other lengths. */
 const BYTES_WITH_VALUES = 22;
@@ -20,9 +21,9 @@ export const decodeAranet: Decoder = ({ name = "", manufacturerData }) => {
   }
 
   /** Returns NaN if a high bit marks the value as not measured, for example during calibration. */
-  const read = (offset: number, errorsFrom: number) => {
+  const read = (offset: number, lowestErrorValue: number) => {
     const number = data.readUInt16LE(offset);
-    return number < errorsFrom ? number : Number.NaN;
+    return number < lowestErrorValue ? number : Number.NaN;
   };
   return {
     model,

@@ -83,6 +83,7 @@ export const decodeBthome: Decoder = ({ address, name = "", serviceData }, key) 
   if (!sender.isEncrypted) return { ...sender, ...readObjects(data.subarray(1)) };
 
   const counterOffset = data.length - COUNTER_BYTES - TAG_BYTES;
+  // At least one encrypted byte must lie between the header and the counter.
   if (counterOffset <= 1) return undefined;
   if (key === undefined) return { ...sender, values: [], problem: "needs-key" };
 

@@ -21,7 +21,11 @@ export interface Decoded {
   readonly sendsOnlyChanges?: boolean;
   /** The sender needs active scanning, because passive scanning doesn't receive all its data. */
   readonly needsScanResponse?: boolean;
-  /** Why there are no values. */
+  /**
+   * Why there are no values. "plain-refused" is an unencrypted packet for a device that has a key.
+   * "integrations-off" means that the sensor is set not to broadcast its values, and "needs-bthome"
+   * that it needs firmware that sends the BTHome format.
+   */
   readonly problem?:
     | "needs-key"
     | "wrong-key"
@@ -42,9 +46,10 @@ export function dataOf(dataById: ReadonlyMap<number, Uint8Array>, id: number): B
 }
 
 /**
- * Returns the manufacturer data with its little-endian id in front, for senders that store a value
- * in the id field. BlueZ accumulates such ids between active scans. If there are several, we can't
- * tell which is the newest, so the result is empty.
+ * Returns the manufacturer data with its little-endian company id in front, for senders that misuse
+ * the id field for a measurement. Each new value then looks like another id, and Linux's Bluetooth
+ * service (BlueZ) keeps them all between active scans. If there are several, we can't tell which is
+ * the newest, so the result is empty.
  */
 export function dataWithId(dataById: ReadonlyMap<number, Uint8Array>): Buffer {
   const [first, ...others] = dataById;

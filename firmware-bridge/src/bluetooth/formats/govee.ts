@@ -4,6 +4,9 @@
 import type { Measurement } from "../../sensors/polled-sensor.ts";
 import { type Decoder, dataOf, failed } from "./format.ts";
 
+/**
+ * The company id under which older models send their manufacturer data in Bluetooth advertisements.
+ */
 export const GOVEE_OLD_ID = 0xec88;
 /** This id belongs to Nokia, and many makers use it. Only the name shows that it is a Govee. */
 export const GOVEE_NEW_ID = 0x0001;

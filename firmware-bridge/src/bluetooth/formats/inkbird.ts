@@ -13,10 +13,12 @@ const NO_HUMIDITY = [0, 0xffff];
 export const decodeInkbird: Decoder = ({ name = "", manufacturerData }) => {
   if (!INKBIRD_NAMES.includes(name)) return undefined;
   const sender = { model: "Inkbird IBS-TH", needsScanResponse: true };
+  // The temperature is sent in place of the manufacturer's id, so put that id back in front.
   const data = dataWithId(manufacturerData);
   if (data.length !== 9) return { ...sender, values: [] };
 
   const humidityHundredths = data.readUInt16LE(2);
+  // Even a "tps" model's humidity is used, if it sends a real value.
   const hasHumidity = name === "sps" || !NO_HUMIDITY.includes(humidityHundredths);
   const battery = data.readUInt8(7);
   // These thermometers send a garbled packet now and then.

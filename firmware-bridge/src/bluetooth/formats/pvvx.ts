@@ -17,7 +17,7 @@ const ENCRYPTED_LENGTHS = [8, 11];
 
 export const decodePvvx: Decoder = ({ address, serviceData }) => {
   const data = dataOf(serviceData, PVVX_UUID);
-  // The data begins with the six bytes of the address.
+  // Both formats have six bytes of address, followed by the temperature and the humidity.
   if (data.length === PVVX_LENGTH) {
     const values = climate(data.readInt16LE(6) / 100, data.readUInt16LE(8) / 100);
     return { model: "pvvx thermometer", values, battery: data.readUInt8(12) };
@@ -27,6 +27,8 @@ export const decodePvvx: Decoder = ({ address, serviceData }) => {
     return { model: "ATC thermometer", values, battery: data.readUInt8(9) };
   }
 
+  // We don't decode the encrypted variants, so the user is asked to switch the thermometer to the
+  // BTHome format. "a4:c1:38" is Telink's prefix.
   const isEncrypted = ENCRYPTED_LENGTHS.includes(data.length) && address.startsWith("a4:c1:38");
   return isEncrypted
     ? { model: "pvvx thermometer", values: [], problem: "needs-bthome" }

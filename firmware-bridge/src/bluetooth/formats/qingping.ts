@@ -6,10 +6,12 @@ import { type Decoder, dataOf } from "./format.ts";
 export const QINGPING_UUID = 0xfdcd;
 /** The common combinations of the flags in the first byte. */
 export const QINGPING_HEADERS = [0x08, 0x0a, 0x48, 0x4a, 0x88, 0x8a, 0xc8, 0xca];
+/** The bit in the first byte that marks a packet about an event, such as motion. */
 const EVENT_FLAG = 0x40;
 /** The measurements, or "objects", start after the flags, the model id and the address. */
 const OBJECTS_OFFSET = 8;
 const BATTERY = 0x02;
+/** The models that only send when something changes, by their ids. */
 const EVENT_MODELS: Readonly<Record<number, string>> = { 4: "door sensor", 18: "motion sensor" };
 /** The model ids of thermometers, clocks and air monitors. */
 const CLIMATE_MODELS = [1, 7, 9, 12, 14, 15, 16, 21, 22, 24, 30, 36, 38, 51, 79, 82, 93, 98];
@@ -37,6 +39,7 @@ export const decodeQingping: Decoder = ({ serviceData }) => {
   return { model: `Qingping ${model}`, values, battery, sendsOnlyChanges: modelId in EVENT_MODELS };
 };
 
+/** Decodes one measurement object. Returns nothing if its id or its length is unexpected. */
 function readObject(header: number, id: number, data: Buffer): Measurement[] {
   const matches = (wantedId: number, length: number) => id === wantedId && data.length === length;
   /** Reads a 16-bit number, or NaN if all of its bits are set. */

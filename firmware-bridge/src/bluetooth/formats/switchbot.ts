@@ -9,7 +9,7 @@ export const NORDIC_ID = 0x0059;
 const UUID = 0xfd3d;
 const OLD_FIRMWARE_UUID = 0x0d00;
 /** We ignore the case of the model's letter, because it changes while the meter is pairing. */
-const LOWER_CASE = 0x20;
+const LOWER_CASE_BIT = 0x20;
 const CO2_MODEL = "5";
 const MODELS: Readonly<Record<string, string>> = {
   t: "Meter",
@@ -28,9 +28,10 @@ export const decodeSwitchbot: Decoder = ({ serviceData, manufacturerData }) => {
 
   // The service data has the model's letter in its first byte, and the battery level in its third.
   // Both only use the lower seven bits.
-  const letter = String.fromCharCode((service.readUInt8(0) & 0x7f) | LOWER_CASE);
+  const letter = String.fromCharCode((service.readUInt8(0) & 0x7f) | LOWER_CASE_BIT);
   const model = MODELS[letter];
-  // Prefer the manufacturer data. It is more recent, because it comes with every packet.
+  // The three climate bytes start at byte 8 of the manufacturer data, or at byte 3 of the service
+  // data. Prefer the manufacturer data, which is more recent because it comes with every packet.
   const data = dataOf(manufacturerData, SWITCHBOT_ID);
   const climate = data.length >= 11 ? data.subarray(8) : service.subarray(3);
   if (model === undefined || climate.length < 3) return undefined;
@@ -50,6 +51,7 @@ export const decodeSwitchbot: Decoder = ({ serviceData, manufacturerData }) => {
   }
 
   const meter = { model: `SwitchBot ${model}`, needsScanResponse: true };
+  // Exactly 0 °C together with 0 % is treated as an error. `failed` replaces the values with NaN.
   if (tenths === 0 && humidity === 0) return { ...meter, values: failed(values) };
   return { ...meter, values, battery: service.readUInt8(2) & 0x7f };
 };

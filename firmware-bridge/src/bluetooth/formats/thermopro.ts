@@ -15,7 +15,9 @@ export const decodeThermopro: Decoder = ({ name = "", manufacturerData }) => {
   const modelNumber = MODEL_IN_NAME.exec(name)?.[0];
   if (modelNumber === undefined) return undefined;
 
+  // These sensors need active scanning, because a passive scan doesn't receive all their data.
   const sender = { model: `ThermoPro ${modelNumber}`, needsScanResponse: true };
+  // ThermoPro uses the two bytes of the manufacturer ID for data, so the offsets include them.
   const data = dataWithId(manufacturerData);
   if (data.length < 6) return { ...sender, values: [] };
 

@@ -29,6 +29,7 @@ const BUFFER_CHARS_MAX = 1_024;
 /** The installed tools from Debian's gpiod package. Versions 1.6 and 2.x take different options. */
 interface GpiodTools {
   readonly version: 1 | 2;
+  /** `at` is a chip's device name, such as `gpiochip0`. */
   readonly chips: readonly { readonly label: string; readonly at: string }[];
 }
 
@@ -141,9 +142,9 @@ function runGpiod(command: string, args: readonly string[]): Promise<string> {
 }
 
 /**
- * The guard script for an output (see `line-guard.ts`). A line only keeps its level while a process
- * holds it, so the script starts a `gpioset` process for each level that it reads. When its input
- * ends, it sets the safe level.
+ * The "guard" script for an output. A line only keeps its level while a process holds it, so the
+ * script starts a `gpioset` process for each level that it reads. When its input ends, even because
+ * Watercooler has crashed, it sets the safe level, so that a heater isn't left on.
  *
  * The arguments are the pin, the safe level, the option for holding the line, the option for
  * setting it once, and the arguments that select the chip.

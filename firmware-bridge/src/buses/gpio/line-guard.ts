@@ -15,6 +15,7 @@ export function startGuard(script: string, args: readonly (string | number)[]): 
   const text = `trap : TERM INT HUP\n${script}`;
   const words = args.map(String);
   const env = { ...process.env, LC_ALL: "C" };
+  // "watercooler-output" becomes the script's `$0`, and `args` follow as `$1`, `$2` and so on.
   const child = spawn("/bin/sh", ["-c", text, "watercooler-output", ...words], { env });
   return new LineGuard(child);
 }
@@ -24,20 +25,20 @@ const ERROR_CHARS_MAX = 1_024;
 
 export class LineGuard {
   private readonly ended: Promise<void>;
-  private message = "";
-  private answered: () => void = () => {};
+  private errorOutput = "";
+  private resolveAnswer: () => void = () => {};
 
   constructor(private readonly child: ChildProcess) {
     child.stderr?.setEncoding("utf8").on("data", (text: string) => {
-      this.message = (this.message + text).slice(0, ERROR_CHARS_MAX);
+      this.errorOutput = (this.errorOutput + text).slice(0, ERROR_CHARS_MAX);
     });
-    child.stdout?.on("data", () => this.answered());
+    child.stdout?.on("data", () => this.resolveAnswer());
     // The script can end before it has read everything.
     child.stdin?.on("error", () => {});
     this.ended = new Promise((resolve) => {
       child.on("close", () => resolve());
       child.on("error", ({ message }) => {
-        this.message = message;
+        this.errorOutput = message;
         resolve();
       });
     });
@@ -45,9 +46,9 @@ export class LineGuard {
 
   /** Sends a line of text to the script, and waits until it prints something or exits. */
   async ask(line: string): Promise<void> {
-    this.message = "";
+    this.errorOutput = "";
     const answer = new Promise<void>((resolve) => {
-      this.answered = resolve;
+      this.resolveAnswer = resolve;
     });
     this.child.stdin?.write(`${line}\n`);
     await Promise.race([answer, this.ended]);
@@ -55,7 +56,7 @@ export class LineGuard {
 
   /** The errors that the script has printed since the last `ask`. */
   get error(): Diagnosis | undefined {
-    if (this.message !== "") return this.message.trim();
+    if (this.errorOutput !== "") return this.errorOutput.trim();
     return this.child.exitCode === null
       ? undefined
       : diagnose("program-stopped", { command: "sh" });

@@ -1,4 +1,5 @@
-// Watches a GPIO input for a sensor, such as a motion detector, and tracks the input's health.
+// Watches a GPIO input pin, which Linux calls a "line", for a sensor such as a motion detector. It
+// also tracks the input's health.
 
 import type { Diagnosis } from "#base/problems/diagnosis";
 import { diagnosisOfError } from "#base/problems/fault-error";
@@ -37,6 +38,7 @@ export class LineWatch {
   private state: "stopped" | "running" = "stopped";
   private line: GpioLine | undefined;
   private opening: Promise<void> | undefined;
+  /** Cancels the only pending timer, which retries, marks the line as healthy, or reopens it. */
   private cancelTimer: (() => void) | undefined;
   private retryMs = RETRY_MS_MIN;
   private readonly healthWatch: HealthWatch;
@@ -86,8 +88,11 @@ export class LineWatch {
           this.fail(reason);
         },
       });
+      // The line can close before `openLine` resolves. The callback above then only notes the
+      // reason.
       if (lostReason !== undefined) return this.fail(lostReason);
 
+      // Keep the line even if we were stopped meanwhile, because `stop` is waiting to close it.
       this.line = line;
       if (this.state === "stopped") return;
 

@@ -34,6 +34,7 @@ interface SysfsChip extends GpioChip {
  */
 export async function sysfsNumber(request: LineRequest, root = SYSFS_GPIO): Promise<number> {
   const chip = chooseChip(await sysfsChips(root), request, root);
+  // Callers pass this message to `lineError`, which explains that the pin doesn't exist.
   if (request.pin >= chip.count) throw new Error("EINVAL");
   return chip.base + request.pin;
 }
@@ -105,12 +106,17 @@ export async function openOnoffLine(request: LineRequest, events: LineEvents): P
     };
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
+    // Only system errors, and the "EINVAL" from `sysfsNumber`, are turned into advice here.
     if (code === undefined && message !== "EINVAL") throw error;
     throw new DiagnosisError(lineError(request, `${code ?? ""} ${message}`.trim(), EXPORT));
   }
 }
 
-/** Waits until its input ends, then writes the safe level ($1) to the line's file ($2). */
+/**
+ * The guard is a separate shell process that keeps a heater from staying on if Watercooler crashes.
+ * Its input ends when we close the line or our process dies. It then writes the safe level ($1) to
+ * the line's file ($2).
+ */
 const GUARD_SCRIPT = 'read -r _; echo "$1" > "$2"';
 
 /**
@@ -123,7 +129,7 @@ const openedOutputs = new Map<number, Gpio>();
 /** Opens an output line at its safe level. */
 export async function openOnoffOutput(request: OutputLineRequest): Promise<OutputLine> {
   const { pin, safe } = request;
-  const fail = (error: unknown) => {
+  const toDiagnosisError = (error: unknown) => {
     const { code = "", message } = error as NodeJS.ErrnoException;
     const detail = message.includes(code) ? message : `${code} ${message}`;
     return new DiagnosisError(lineError(request, detail, EXPORT));
@@ -131,7 +137,7 @@ export async function openOnoffOutput(request: OutputLineRequest): Promise<Outpu
 
   const { Gpio } = await nativeModule("onoff", () => import("onoff"));
   const number = await sysfsNumber(request).catch((error) => {
-    throw error.message === "EINVAL" ? fail(error) : error;
+    throw error.message === "EINVAL" ? toDiagnosisError(error) : error;
   });
 
   const direction = safe === 1 ? "high" : "low";
@@ -141,7 +147,7 @@ export async function openOnoffOutput(request: OutputLineRequest): Promise<Outpu
     // This also sets the level, so that the line is never at the unsafe level, even briefly.
     line.setDirection(direction);
   } catch (error) {
-    throw fail(error);
+    throw toDiagnosisError(error);
   }
   openedOutputs.set(number, line);
 
@@ -151,7 +157,7 @@ export async function openOnoffOutput(request: OutputLineRequest): Promise<Outpu
       try {
         line.writeSync(level);
       } catch (error) {
-        throw fail(error);
+        throw toDiagnosisError(error);
       }
       if (line.readSync() === level) return;
       throw new DiagnosisError(diagnose("gpio-level-stuck", { pin }));

@@ -1,5 +1,8 @@
-// Chooses how to access a GPIO pin. We prefer sysfs (`onoff.ts`), and use the tools of libgpiod
-// (`gpiod.ts`) if sysfs is unavailable or the pin needs a pull resistor.
+// Chooses how to access a GPIO pin, which Linux calls a line. We prefer sysfs (`onoff.ts`), and use
+// the tools of libgpiod (`gpiod.ts`) if sysfs is unavailable or the pin needs a pull resistor.
+//
+// A killed process may have left the pin open in sysfs, so we release it there before libgpiod uses
+// it.
 
 import type { DiagnosisCode } from "#base/problems/diagnoses";
 import { openGpiodLine, openGpiodOutput } from "./gpiod.ts";

@@ -1,5 +1,7 @@
 // The interfaces through which drivers use GPIO pins, and the error messages that their
 // implementations share. `gpiod.ts` and `onoff.ts` implement them on Linux, and tests use fakes.
+//
+// Linux calls a pin a "line", and the controller for a group of pins a "chip".
 
 import { diagnose } from "#base/problems/diagnoses";
 import {
@@ -34,7 +36,10 @@ export interface LineEvents {
 }
 
 export interface GpioLine {
-  /** Whether a change can be missed while the line is being opened. If so, it must be reopened. */
+  /**
+   * Whether a change can be missed while the line is being opened. If so, the caller must reopen
+   * the line from time to time, to read its level again.
+   */
   readonly canMissChange: boolean;
   /** Closes the line, without emitting the `closed` event. */
   close(): Promise<void>;
@@ -54,22 +59,23 @@ export interface GpioChip {
 
 /**
  * Returns the requested chip, or by default the chip behind the header. If there is no match, it
- * throws an error that lists the labels that it looked for in `place` and those that it found.
+ * throws an error that lists the labels that it looked for and those that it found.
  */
 export function chooseChip<C extends GpioChip>(
   chips: readonly C[],
   request: LineRequest,
-  place: string,
+  searchedIn: string,
 ): C {
   const wanted: readonly string[] = request.chip === undefined ? HEADER_LABELS : [request.chip];
   const chosen = chips.find(({ label }) => wanted.includes(label));
   if (chosen !== undefined) return chosen;
 
   const { pin } = request;
-  if (chips.length === 0) throw new DiagnosisError(diagnose("gpio-no-chips", { pin, place }));
+  if (chips.length === 0)
+    throw new DiagnosisError(diagnose("gpio-no-chips", { pin, place: searchedIn }));
   const found = chips.map(({ label, at }) => `${label} (${at})`).join(", ");
   throw new DiagnosisError(
-    diagnose("gpio-chip-not-found", { pin, place, wanted: wanted.join(", "), found }),
+    diagnose("gpio-chip-not-found", { pin, place: searchedIn, wanted: wanted.join(", "), found }),
   );
 }
 

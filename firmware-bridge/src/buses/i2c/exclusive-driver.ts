@@ -6,7 +6,10 @@ import { oncePer } from "#base/once-per";
 import type { PolledDriver } from "../../sensors/polled-sensor.ts";
 import type { I2cBus } from "./port.ts";
 
-/** For each address on a bus, a promise that resolves when the chip's last queued task ends. */
+/**
+ * Returns the map that all drivers on a bus share. For each chip's address, it has a promise that
+ * resolves when the chip's last queued task ends.
+ */
 const lastTasksOf = oncePer((_: I2cBus) => new Map<number, Promise<unknown>>());
 
 /**

@@ -30,6 +30,10 @@ export class LinuxI2cBus implements I2cBus {
     private readonly openBus: Open = openPackage,
   ) {}
 
+  /**
+   * Loads the package in advance, which can take seconds on a busy Pi. A custom `openBus` doesn't
+   * need it.
+   */
   async load(): Promise<void> {
     if (this.openBus === openPackage) await nativeModule("i2c-bus", () => import("i2c-bus"));
   }

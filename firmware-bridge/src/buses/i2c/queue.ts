@@ -18,10 +18,12 @@ export const OPERATION_MS_MAX = 5 * SECOND_MS;
 const WAITING_COUNT_MAX = 256;
 
 export interface I2cQueueOptions {
+  /** The number of the bus, such as 1 for `/dev/i2c-1`. */
   readonly number: number;
   /** The real bus. Its operations can hang. */
   readonly wire: I2cBus;
   readonly timers: Timers;
+  /** Limits how many worker threads the blocking calls of all buses and files use at once. */
   readonly budget: BlockingBudget;
 }
 

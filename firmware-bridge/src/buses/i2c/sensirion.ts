@@ -8,7 +8,7 @@ import type { Millis } from "#base/time/time";
 import { crc8, type I2cAccess, type IdentifiedChip, wordsOf, wordWithCrc } from "./driver.ts";
 import { I2cError } from "./port.ts";
 
-/** The slowest chip, the SCD4x, has a measurement every 5 s. Twice that is too late. */
+/** The slowest chip, the SCD4x, has a measurement every 5 s. We give up after twice that time. */
 const READY_MS_MAX: Millis = 10_000;
 const READY_POLL_MS: Millis = 250;
 /** A chip has data if any of these bits is set (SCD4x datasheet, 3.8.2). */
@@ -16,6 +16,7 @@ const READY_MASK = 0x07ff;
 /** The range of air pressures that all the CO₂ sensors accept, in hPa. */
 const PRESSURE_MIN = 700;
 const PRESSURE_MAX = 1_200;
+/** Two bytes of data and their checksum. */
 const WORD_BYTES = 3;
 
 /** Sends commands to one chip. `commandMs` is how long the chip needs for an ordinary command. */
@@ -95,17 +96,17 @@ export class SensirionChip {
  * probably lost power.
  */
 export function measureWithSetUp<T>(setUp: () => Promise<void>, measure: () => Promise<T>) {
-  let triesLeft = 0;
+  let triesUntilSetUp = 0;
 
   return async (): Promise<T> => {
-    if (triesLeft === 0) {
+    if (triesUntilSetUp === 0) {
       await setUp();
-      triesLeft = 2;
+      triesUntilSetUp = 2;
     }
 
-    triesLeft -= 1;
+    triesUntilSetUp -= 1;
     const result = await measure();
-    triesLeft = 2;
+    triesUntilSetUp = 2;
     return result;
   };
 }

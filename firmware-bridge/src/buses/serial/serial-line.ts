@@ -42,6 +42,7 @@ export function readSerialLine(
   text: string,
   nowWallMs: Millis,
 ): SerialLine {
+  // When it starts, a box may introduce itself with `{"hello": NAME, "firmware": VERSION}`.
   const { hello, firmware } = mappingOf(text.includes('"hello"') ? parseJson(text) : undefined);
   if (hello !== undefined) {
     return { type: "hello", name: forLog(hello), firmware: forLog(firmware) };
@@ -59,6 +60,7 @@ export function readSerialLine(
   return { type: "readings", readings };
 }
 
+/** Adds the sensor's name to a reading. `written` holds the fields as they appeared in the line. */
 function assignToSensor(
   box: string,
   { written, value, ageMs }: CurrentReading,
@@ -70,6 +72,7 @@ function assignToSensor(
   const reading = { sensor, kind, value, ageMs, ...(simulated && { simulated }) };
   if (passage === undefined) return ok(reading);
 
+  // A door counter sends "in" or "out" as `passage`, and the number of people as the value.
   const people = kind === "count" ? passageCounts(passage, value) : undefined;
   return people === undefined ? refuse("line-bad-field", "passage") : ok({ ...reading, people });
 }

@@ -50,6 +50,7 @@ export function serialPort(options: SerialPortOptions): OpenByteStream {
       if (port.isOpen) await port.close().catch(() => {});
     };
     void readAll(port, events).then(async () => {
+      // If reading has ended although we didn't close the port, the device has disappeared.
       if (!port.isOpen) return;
       await close();
       events.closed(diagnose("serial-unplugged", { path: options.path }));

@@ -12,7 +12,10 @@ import type { SensorFiles } from "./port.ts";
 const FILE_MS_MAX = 10 * SECOND_MS;
 /** How long a read may be queued. This allows for 40 1-Wire thermometers at 0.75 s each. */
 const QUEUE_MS_MAX = 30 * SECOND_MS;
-/** Files only get part of the blocking budget, so that slow 1-Wire reads can't block I2C. */
+/**
+ * The `budget` limits the concurrent calls of all buses and files together. Files may only use this
+ * many of its slots, so that slow 1-Wire reads can't block I2C.
+ */
 const FILES_COUNT_MAX = 2;
 
 export interface LinuxFilesOptions {
@@ -28,8 +31,8 @@ export interface LinuxFilesOptions {
  * first read has returned.
  */
 export class LinuxFiles implements SensorFiles {
-  private readonly reading = new Map<string, Promise<string>>();
-  private readonly slots = new BlockingBudget(FILES_COUNT_MAX);
+  private readonly pendingReads = new Map<string, Promise<string>>();
+  private readonly fileSlots = new BlockingBudget(FILES_COUNT_MAX);
 
   constructor(private readonly options: LinuxFilesOptions) {}
 
@@ -47,12 +50,12 @@ export class LinuxFiles implements SensorFiles {
   }
 
   read(path: string): Promise<string> {
-    const known = this.reading.get(path);
+    const known = this.pendingReads.get(path);
     if (known !== undefined) return known;
 
-    const forget = () => this.reading.delete(path);
+    const forget = () => this.pendingReads.delete(path);
     const text = this.start(path, forget);
-    this.reading.set(path, text);
+    this.pendingReads.set(path, text);
     return text;
   }
 
@@ -65,7 +68,7 @@ export class LinuxFiles implements SensorFiles {
       markStarted = resolve;
     });
 
-    const work = this.slots.run(() =>
+    const work = this.fileSlots.run(() =>
       budget.run(async () => {
         if (state === "given up") throw new Error("given up");
         markStarted();

@@ -18,6 +18,7 @@ const HIGH_THRESHOLD = 0x03;
 
 // The bits of the CONFIG register. SPS means samples per second.
 const START_ONCE = 0x8000;
+/** The same bit as `START_ONCE`. When it is read, it says that the conversion has finished. */
 const IDLE = 0x8000;
 /** Selects input AIN0, measured against ground. The next three values select the other inputs. */
 const MUX_FIRST = 0b100;
@@ -85,6 +86,7 @@ export class Ads1115Driver implements PolledDriver {
   /** Returns the signal's root mean square (RMS) in volts, without the microphone's DC bias. */
   private async measureRms(): Promise<number> {
     const { clock, timers } = this.access;
+    // Without `MODE_ONCE`, the chip converts continuously, until the `finally` block stops it.
     await this.configure(RATE_860_SPS);
     await pause(timers, CONVERSION_MS);
 

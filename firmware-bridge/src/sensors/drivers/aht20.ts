@@ -69,6 +69,7 @@ function decodeMeasurement(answer: Buffer): readonly Measurement[] {
     throw new DiagnosisError(diagnose("aht20-uncalibrated"));
   }
 
+  // The two 20-bit values share byte 3. Its upper half belongs to the humidity.
   const humidity = answer.readUIntBE(1, 3) >> 4;
   const temperature = answer.readUIntBE(3, 3) % FULL_SCALE;
   return [

@@ -14,7 +14,10 @@ const MEASURE_MS: Millis = 190;
 const COUNTS_PER_LUX = 1.2;
 /** ST's barometers, as on the Sense HAT, share one of the addresses, but have an id register. */
 const BAROMETER = { address: 0x5c, register: 0x0f, ids: [0xb1, 0xb3, 0xb4, 0xbb, 0xbd] };
-/** Enough to reach the registers of Lite-On's light chips, which begin at 0x80. */
+/**
+ * `identify` reads this many bytes, to rule out Lite-On's light sensors, whose registers only begin
+ * at 0x80.
+ */
 const LONG_READ_BYTES = 0x90;
 
 export class Bh1750Driver implements PolledDriver {
@@ -24,15 +27,17 @@ export class Bh1750Driver implements PolledDriver {
   ) {}
 
   /**
-   * The BH1750 has no id, so all we can do is rule out other chips. We never write to address 0x23,
-   * because that would switch the relays of a PCF8574.
+   * Guesses whether the chip at 0x23 or 0x5c is a BH1750. It has no id, so all we can do is rule
+   * out other chips. This check never writes to 0x23, because a PCF8574 relay board can have that
+   * address, and a write would switch its relays.
    */
   static async identify(
     { address }: I2cPlace,
     { bus }: I2cAccess,
   ): Promise<IdentifiedChip | undefined> {
-    // A BH1750 only has two bytes of data, so any further data means another chip. Errors are
-    // ignored, because some adapters can't read this many bytes.
+    // A BH1750 only has two bytes of data. Any further byte that neither repeats them nor is 0x00
+    // or 0xff means another chip. Errors are ignored, because some adapters can't read this many
+    // bytes.
     const [high, low, ...rest] = await bus.read(address, LONG_READ_BYTES).catch(() => []);
     if (rest.some((byte) => ![high, low, 0x00, 0xff].includes(byte))) return undefined;
 

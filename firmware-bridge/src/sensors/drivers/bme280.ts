@@ -30,7 +30,10 @@ const DATA = { register: 0xf7, length: 8 } as const;
 const ID_BME280 = 0x60;
 /** Production chips have the id 0x58, and samples have the others (BMP280 datasheet, 4.3.1). */
 const IDS_BMP280 = [0x56, 0x57, 0x58];
-/** Bosch's chips at the same addresses, by id. Those with an `overlay` need a kernel driver. */
+/**
+ * Bosch's chips at the same addresses, by id. Some need a kernel driver instead of this one, and
+ * `overlay` names the device tree setting that enables it.
+ */
 const CHIPS = new Map<number, { readonly chip: string; readonly overlay?: string }>([
   [0x55, { chip: "BMP180", overlay: "bmp180" }],
   [0x58, { chip: "BMP280" }],
@@ -85,6 +88,7 @@ export class Bme280Driver implements PolledDriver {
       const { sensor, hasHumidity } = this.chip;
       await this.triggerMeasurement();
       const { temperature_C, humidity, pressure_hPa } = await sensor.readSensorData();
+      // Share the pressure with this machine's CO₂ sensors, which correct their readings for it.
       if (this.access.air !== undefined) this.access.air.pressure = pressure_hPa;
 
       const pressure = atSeaLevel(pressure_hPa, this.config.altitude);
@@ -119,6 +123,7 @@ export class Bme280Driver implements PolledDriver {
       const { register, length } = CALIBRATION_H2;
       humidity.set(await bus.readRegister(address, register, length), 1);
     }
+    // A real calibration never consists of one repeated byte.
     if (mainCalibration.every((byte) => byte === mainCalibration[0])) {
       throw new DiagnosisError(diagnose("bme280-uncalibrated", { address: hexOf(address) }));
     }

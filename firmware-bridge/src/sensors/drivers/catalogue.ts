@@ -107,7 +107,14 @@ const temperatureOffset = v.exactOptional(
   ),
 );
 
-/** All sensor platforms. To support a new chip, add an entry here and write a driver. */
+/**
+ * All sensor platforms. To support a new chip, add an entry here and write a driver.
+ * - `addresses` are the I2C addresses at which a scan looks for the chip.
+ * - `products` are names that people might enter instead. The error then suggests this platform.
+ * - `toChoose` has example values for settings that a scan can't work out.
+ * - `reach` says how Pis reach a device that isn't wired to one of them.
+ * - `discoverable` limits the settings that a device found on the network may come with.
+ */
 export const SENSOR_PLATFORMS = {
   bme280: i2cPlatform({
     description: "A BME280 temperature, humidity and air pressure sensor.",

@@ -38,6 +38,7 @@ export class DoorCounterDriver implements Sensor {
 
   start(emit: (reading: Reading) => void): void {
     this.emit = emit;
+    // An empty passage tells the node that this door exists.
     this.reportPassage({ ins: 0, outs: 0 });
     for (const line of this.lines) line.start();
 
@@ -126,6 +127,7 @@ export class Doorway {
       return undefined;
     }
 
+    // Only continue if this change has cleared the last broken beam.
     if (!this.broken.delete(beam) || this.broken.size > 0) return undefined;
 
     const { firstBeam, firstBrokenMs, halfPassage } = this;
@@ -133,6 +135,8 @@ export class Doorway {
     this.halfPassage = undefined;
 
     if (firstBeam !== beam) return firstBeam === "outside" ? "in" : "out";
+    // The movement began and ended at one beam. If the same has just happened at the other beam,
+    // the two together are one passage.
     if (
       halfPassage !== undefined &&
       halfPassage.beam !== beam &&

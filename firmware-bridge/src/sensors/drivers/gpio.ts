@@ -48,7 +48,8 @@ export class GpioDriver implements Sensor {
     this.emit = emit;
     this.line.start();
 
-    // Repeats the value, so that the heartbeat filter knows that the line works.
+    // Repeat the value while the pin can be read, so that the sensor's filters can tell an
+    // unchanged value from a failed sensor.
     const repeat = () => {
       this.cancelInterval = this.deps.timers.set(this.config.updateIntervalMs, repeat);
       if (this.line.isOpen) this.report(this.last);

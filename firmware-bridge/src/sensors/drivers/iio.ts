@@ -19,7 +19,10 @@ import type { Measurement, MissingKind, PolledDriver } from "../polled-sensor.ts
 /** Values are rounded to remove the floating-point noise that scaling adds. */
 const DECIMALS = 6;
 
-/** `wanted` is the `device` setting. It can be undefined if there is only one suitable chip. */
+/**
+ * `wanted` is the `device` setting. It can be undefined if there is only one suitable chip. The
+ * driver writes the air pressure to `air`, from which this machine's CO₂ sensors read it.
+ */
 export class IioDriver implements PolledDriver {
   private device: KernelDevice | undefined;
   private faults: readonly MissingKind[] = [];
@@ -30,6 +33,7 @@ export class IioDriver implements PolledDriver {
     private readonly air?: Air,
   ) {}
 
+  /** Returns the kinds of reading that failed in the last measurement, with the reasons. */
   missing(): readonly MissingKind[] {
     return this.faults;
   }
@@ -45,6 +49,7 @@ export class IioDriver implements PolledDriver {
     for (const channel of channels) {
       const { kind } = channel;
       const sameKind = channels.filter((other) => other.kind === kind);
+      // `part` tells several values of the same kind apart.
       const part = sameKind.length > 1 ? { part: channel.id } : {};
       try {
         const value = await this.readChannel(this.device, channel);

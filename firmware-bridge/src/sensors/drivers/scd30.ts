@@ -50,12 +50,16 @@ interface Scd30Config extends I2cPlace {
  */
 export class Scd30Driver implements PolledDriver {
   private readonly chip: SensirionChip;
+  /**
+   * Reads the chip. It runs `setUp` before the first read, and again after two failures in a row.
+   */
   private readonly measureChip = measureWithSetUp(
     () => this.setUp(),
     () => this.read(),
   );
   /** The air pressure that was sent with the last `START` command, in hPa. */
   private pressure = 0;
+  /** Whether the last sample had a CO₂ value. `readSample` updates this. */
   private hasCo2 = true;
 
   constructor(
@@ -68,6 +72,7 @@ export class Scd30Driver implements PolledDriver {
   static async identify(place: I2cPlace, access: I2cAccess): Promise<IdentifiedChip> {
     const chip = new SensirionChip(place.address, access, COMMAND_MS);
     try {
+      // Other chips use this address too, and could take our command as a write to a register.
       if (!(await chip.isSafeToAsk())) return guessChip("SCD30");
 
       await chip.readWords(READ_FIRMWARE_VERSION, 1);
@@ -106,6 +111,7 @@ export class Scd30Driver implements PolledDriver {
     }
     if (selfCalibration !== undefined) await this.store(SELF_CALIBRATION, Number(selfCalibration));
 
+    // Use the air pressure from a barometer on this Pi, if there is one.
     await this.start(findPressure(this.access) ?? 0);
   }
 
@@ -136,6 +142,7 @@ export class Scd30Driver implements PolledDriver {
       throw new DiagnosisError(diagnose("air-sensor-no-data", { name: "SCD30" }));
     }
 
+    // The length is in 16-bit words, so this reads 12 bytes.
     const bytes = await this.chip.readBytes(READ, 6);
     this.hasCo2 = bytes.readFloatBE(0) > 0;
 

@@ -53,6 +53,7 @@ export class Scd4xDriver implements PolledDriver {
     return { chip: "SCD40 or SCD41", match: "certain" };
   }
 
+  /** Returns the kinds of reading that the last measurement lacked, with the reasons. */
   missing(): readonly MissingKind[] {
     // CO2 can fail on its own, because its lamp needs more power than the rest of the chip.
     return this.hasCo2 ? [] : [{ kind: "co2", reason: diagnose("scd4x-no-co2") }];
@@ -81,6 +82,7 @@ export class Scd4xDriver implements PolledDriver {
   }
 
   async close(): Promise<void> {
+    // Send the stop before `chip.close()`, which refuses all further commands.
     const stopping = this.state === "measuring" ? this.chip.send(STOP, 0) : undefined;
     this.chip.close();
     await stopping?.catch(() => {});
@@ -103,6 +105,7 @@ export class Scd4xDriver implements PolledDriver {
     this.state = "measuring";
   }
 
+  /** Tells the chip the air pressure, if another sensor on this Pi measures it. */
   private async setPressure(): Promise<void> {
     const pressure = findPressure(this.access);
     if (pressure === undefined || pressure === this.pressure) return;

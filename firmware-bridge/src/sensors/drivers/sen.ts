@@ -101,6 +101,10 @@ abstract class SenDriver implements PolledDriver {
   /** The air pressure that the module knows, in hPa. */
   private pressure: number | undefined;
 
+  /**
+   * Takes a measurement. It runs `setUp` before the first one, and again after two failures in a
+   * row.
+   */
   readonly measure = measureWithSetUp(
     () => this.setUp(),
     () => this.read(),
@@ -127,7 +131,8 @@ abstract class SenDriver implements PolledDriver {
     const { chip, family } = this;
     const { altitude, selfCalibration } = this.config;
 
-    // A module without a product name is trusted to be what it was added as.
+    // Without a product name, we fall back on the family's name. That accepts a nameless SEN66, but
+    // not a nameless SEN5x, whose family has several models.
     const model = (await readText(chip, READ_PRODUCT_NAME)) || family.name;
     this.kinds = family.models.get(model) ?? [];
     if (this.kinds.length === 0)
@@ -169,6 +174,7 @@ abstract class SenDriver implements PolledDriver {
     return values;
   }
 
+  /** Passes the air pressure from another of this Pi's sensors to a module that measures CO₂. */
   private async updatePressure(): Promise<void> {
     const pressure = this.kinds.includes("co2") ? findPressure(this.access) : undefined;
     if (pressure === undefined || pressure === this.pressure) return;
@@ -184,11 +190,13 @@ export class Sen5xDriver extends SenDriver {
 
   static async identify(place: I2cPlace, access: I2cAccess): Promise<IdentifiedChip | undefined> {
     const chip = new SensirionChip(place.address, access, COMMAND_MS);
+    // Other chips use this address too, and could take a command as a write to a register.
     if (!(await chip.isSafeToAsk())) return guessChip("SEN50/54/55");
 
     const model = await readText(chip, READ_PRODUCT_NAME).catch(() => "");
     if (SEN5X.models.has(model)) return { chip: model, match: "certain" };
 
+    // Only the kernel has a driver for the SPS30, so name the device tree overlay that loads it.
     const isSps30 = (await readText(chip, READ_PRODUCT_TYPE)) === SPS30_TYPE;
     return isSps30 ? { chip: "SPS30", match: "kernel", overlay: "sps30" } : undefined;
   }

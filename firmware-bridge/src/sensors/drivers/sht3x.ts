@@ -31,6 +31,7 @@ export class Sht3xDriver implements PolledDriver {
     private readonly access: I2cAccess,
   ) {}
 
+  /** Recognises the chip during a bus scan, by its 16-bit status word with a valid checksum. */
   static async identify(place: I2cPlace, access: I2cAccess): Promise<IdentifiedChip | undefined> {
     const isKnown = await answersWithWord(place, READ_STATUS, access);
     return isKnown ? { chip: "SHT30, SHT31 or SHT35", match: "certain" } : undefined;
@@ -50,7 +51,7 @@ export class Sht3xDriver implements PolledDriver {
     await pause(timers, MEASURE_MS);
     const [temperature = 0, humidity = 0] = wordsOf(await bus.read(address, ANSWER_BYTES));
 
-    // Datasheet, 4.13.
+    // Convert the raw 16-bit values to °C and percent (section 4.13).
     return [
       { kind: "temperature", value: -45 + (175 * temperature) / 65_535 },
       { kind: "humidity", value: (100 * humidity) / 65_535 },

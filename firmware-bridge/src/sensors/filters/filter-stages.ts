@@ -10,7 +10,9 @@ type Wanted = "change" | "heartbeat";
 /** One filter of a chain. Each call returns the value for the next filter, or undefined. */
 export interface FilterStage {
   accept(value: number, nowMs: Millis, wanted: Wanted): number | undefined;
-  /** Called if there is no value from the stage before. */
+  /**
+   * Called if there is no value from the stage before, so that a held-back value can be released.
+   */
   idle?(nowMs: Millis): number | undefined;
   /** When `idle` can next return a value. */
   dueMs?(): Millis | undefined;
@@ -108,9 +110,9 @@ export function delayed({ onMs, offMs }: Delays): FilterStage {
 }
 
 /**
- * Reports a change immediately, but the next change only after the value has been steady for
- * `spanMs`. A bouncing switch is therefore reported as quickly as a clean one, with at most two
- * reports in that time.
+ * Debounces a value. The first change is reported immediately. Further changes are held back until
+ * the value has been steady for `spanMs`, and the final value is then reported if it differs. A
+ * switch that bounces 1, 0, 1, 0, 1 therefore produces a single 1, without any delay.
  */
 export function settle(spanMs: Millis): FilterStage {
   let seen: number | undefined;

@@ -19,20 +19,22 @@ export interface FilterChain {
 /**
  * Creates a chain that applies the filters in order, to values that arrive every `intervalMs`.
  *
- * A "heartbeat" reports a value at regular intervals, even if the value has not changed.
- * The heartbeat passes on the measurement that is closest to its due time. It never uses a timer,
- * because a dead sensor must not repeat its last value. Unlike ESPHome's heartbeat, it doesn't drop
- * the values between two beats.
+ * Filters can hold back an unchanged value, so a "heartbeat" makes them report it at regular
+ * intervals anyway. The heartbeat never uses a timer, because a dead sensor must not repeat its
+ * last value. Unlike ESPHome's heartbeat, it doesn't drop the values between two beats.
  */
 export function createFilterChain(specs: readonly FilterSpec[], intervalMs = 0): FilterChain {
   const chain = specs.map(createStage);
+  // Starting half an interval early selects the measurement that is closest to the due time.
   const heartbeatAfterMs = heartbeatOf(specs) - intervalMs / 2;
   let reportedMs = Number.NEGATIVE_INFINITY;
 
   const run = (value: number | undefined, nowMs: Millis) => {
+    // "heartbeat" tells the stages to pass a value on even if it hasn't changed.
     const wanted = nowMs - reportedMs < heartbeatAfterMs ? "change" : "heartbeat";
     let carried = value;
     for (const stage of chain) {
+      // A stage that gets no value can still release one that it has delayed.
       carried =
         carried === undefined ? stage.idle?.(nowMs) : finite(stage.accept(carried, nowMs, wanted));
     }
@@ -81,5 +83,6 @@ function createStage(spec: FilterSpec): FilterStage {
   if ("median" in spec) return stages.median(spec.median);
   if ("delta" in spec) return stages.delta(spec.delta);
   if ("round" in spec) return { accept: (value) => stages.rounded(value, spec.round) };
+  // Only the heartbeat is left, which the chain handles itself.
   return { accept: (value) => value };
 }

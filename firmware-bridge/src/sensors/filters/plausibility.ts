@@ -42,9 +42,10 @@ const SPIKE_TIMES = {
 type SpikeResult = "believed" | "spike" | "echo";
 
 /**
- * Returns a function that checks each of a channel's values for a sudden jump. A jump is believed
- * once a second, similar value confirms it, or if a temperature keeps climbing. Pass `ageMs` for a
- * value that comes from a cache.
+ * Returns a function that checks each value of one kind from one sensor for a sudden jump. A jump
+ * is believed once a second, similar value confirms it, or if a temperature keeps climbing. For
+ * example, 35 °C after 21 °C is a spike. The next value is believed if it is near either of them,
+ * or above 35 °C. Pass `ageMs` for a value that comes from a cache.
  *
  * For sources other than chips, only the temperature is checked, because other values really do
  * jump between infrequent messages.
@@ -63,8 +64,10 @@ export function createSpikeGate(
 
   return (value, nowMs, ageMs = 0) => {
     const hasRecentValue = lastBelieved !== undefined && nowMs - lastBelieved.atMs < memoryMs;
-    // A value that looks cached may simply be steady. For a rise, we assume that it was measured
-    // again, because that errs on the side of stopping heaters.
+
+    // A cached copy of a spike shouldn't confirm it, so a drop is dated back by its age, which
+    // makes it an echo. However, a value that looks cached may simply be steady. A rise therefore
+    // counts as measured now, because believing it errs on the side of stopping heaters.
     const isDrop = hasRecentValue && value < Number(lastBelieved?.value);
     const measuredMs = isDrop ? nowMs - ageMs : nowMs;
     if (

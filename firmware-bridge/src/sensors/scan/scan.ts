@@ -42,7 +42,10 @@ export interface ScannedDevice {
   readonly settings?: Readonly<Record<string, string | number>>;
   /** All values of the `device` or `path` setting that refer to this hardware. */
   readonly names?: readonly string[];
-  /** "by itself" means that it is added automatically, because it needs no decision by the user. */
+  /**
+   * "by itself" means that it is added automatically, "once configured" that it is offered for the
+   * user to add, and "not" that it can't be added.
+   */
   readonly use: ChipUse;
   /**
    * Whether it is safe to call `measureOnce`. A chip that merely has a sensor's address may really
@@ -110,6 +113,8 @@ export async function measureOnce(
   const driver = await platform.create(config, deps).catch(() => undefined);
   if (driver === undefined || !("measure" in driver)) return [];
 
+  // An empty list means that the chip has no value yet, so we retry. Undefined means that it
+  // failed.
   let values: readonly Measurement[] | undefined = [];
   for (let tries = 0; values?.length === 0 && tries < MEASURE_TRIES; tries++) {
     if (tries > 0) await pause(deps.timers, SECOND_MS);
@@ -128,7 +133,9 @@ async function scanBuses({ files, i2c }: Hardware, timers: Timers, inUse: readon
 
   const chips = new Map<number, readonly ScannedI2cChip[]>();
   for (const { number, parent } of buses) {
-    // A multiplexer connects its channels to the bus that it is on.
+    // Each channel of an I2C multiplexer appears as a bus of its own, but shares wires with its
+    // `parent` bus. A chip that is in use on one can answer on the other, so skip its address on
+    // both.
     const connected = buses.filter((bus) => bus.parent === number).map((bus) => bus.number);
     const used = inUse.filter(({ i2cBus }) => [number, parent, ...connected].includes(i2cBus));
     try {
@@ -150,7 +157,8 @@ async function scanBuses({ files, i2c }: Hardware, timers: Timers, inUse: readon
 }
 
 /**
- * Marks a chip on a multiplexer's parent bus, because it may really be on the last used channel.
+ * Marks a chip that was found on a multiplexer's parent bus. The last used channel can still be
+ * connected to that bus, so the chip may really be on that channel.
  */
 function markAsUncertain(device: ScannedDevice): ScannedDevice {
   const what = diagnose("found-multiplexed", { chip: device.what });
@@ -173,6 +181,7 @@ function toScannedDevice(
   const { i2c }: Platform = SENSOR_PLATFORMS[platform];
   const isUsual = bus === I2C_BUS_DEFAULT && address === i2c?.addresses[0];
   const name = isUsual ? platform : `${platform} ${where}`;
+  // `toChoose` holds example values for settings that only a person can choose.
   const settings = { platform, name, i2c_bus: bus, address, ...i2c?.toChoose };
   const isCertain = match === "certain";
   const use = isCertain && i2c?.toChoose === undefined ? "by itself" : "once configured";
@@ -233,7 +242,9 @@ async function scanI2c(
     if (state === "no answer" && canProbe) continue;
 
     const chip = await identify({ i2cBus, address }, access);
-    // Sensirion chips don't respond to a plain read, but do respond to their own commands.
+    // Without a reliable probe, we also get here for addresses that didn't answer, because
+    // Sensirion chips ignore a plain read. List those only if a driver has identified the chip for
+    // certain.
     const isSure = chip !== undefined && chip.known?.match !== "likely";
     if (state === "present" || isSure) found.push(chip ?? unknownChip(address));
   }

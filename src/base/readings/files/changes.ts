@@ -1,7 +1,9 @@
-// Turns a log of changes, such as Home Assistant's, into readings at regular intervals.
+// Turns a log of changes into readings at regular intervals. The history would otherwise mistake a
+// steady value for a gap, and give an hour with many changes too much weight in a day's mean.
 //
-// The history expects regular readings. It would mistake a steady value for a gap, and give an hour
-// with many changes too much weight in a day's mean.
+// `regularReadings` is for files that are known to list only changes, such as Home Assistant's.
+// `repeatLoggedStates` is for any file, and guesses whether a state was only logged when it
+// changed.
 
 import { DAY_MS, MINUTE_MS, type Millis } from "../../time/time.ts";
 import { isBooleanKind, isSlowKind, type Kind } from "../kind.ts";
@@ -56,7 +58,7 @@ function* toPeriods(
   for (let index = 0; index < times.length; index++) {
     const fromMs = times[index] ?? 0;
     const value = values[index] ?? Number.NaN;
-    // The file's very last value also needs some time to count.
+    // Add 1 ms, because a value at exactly `endMs` would otherwise have no weight in the mean.
     const toMs = Math.min(times[index + 1] ?? endMs + 1, fromMs + longestMs);
     if (!Number.isNaN(value)) yield { fromMs, toMs, value };
   }

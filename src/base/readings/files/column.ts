@@ -28,9 +28,13 @@ export interface RowTime {
 /** The values of one series as they are written, before their unit is known. NaN marks a gap. */
 export class ColumnValues {
   kind: Kind;
-  /** Whether a contact is written like "1", which doesn't say whether it is open. */
+  /**
+   * Whether a door or window contact has values such as "1" or "yes", which could mean open or
+   * closed.
+   */
   hasYesOrNo = false;
   readonly skipped: SkipList;
+  /** Tracks how the column's numbers are written, such as with a decimal point or a comma. */
   readonly notation = new Notation();
   /** The line number of each value in the file. */
   readonly lines = new NumberList();
@@ -41,14 +45,14 @@ export class ColumnValues {
   /** The rows whose local time is ambiguous, because it occurred twice. */
   private readonly repeated: (RowTime & { readonly index: number })[] = [];
   private unit = "";
-  private isState: boolean;
+  private isBoolean: boolean;
 
   constructor(
     private readonly name: string,
     readonly meaning: Meaning,
   ) {
     this.kind = meaning.kind;
-    this.isState = isBooleanKind(meaning.kind);
+    this.isBoolean = isBooleanKind(meaning.kind);
     this.skipped = new SkipList(name);
   }
 
@@ -67,6 +71,8 @@ export class ColumnValues {
     const { times } = points;
     const isNewestFirst = (times[0] ?? 0) > (times[times.length - 1] ?? 0);
     const isAllRepeated = this.repeated.length === times.length;
+    // Put the ambiguous rows in chronological order. If all rows are ambiguous, their times don't
+    // reveal the file's direction, so assume that the oldest comes first.
     let rest = isNewestFirst && !isAllRepeated ? this.repeated.reverse() : this.repeated;
 
     // A file can span several years, so handle one night of clock change at a time.
@@ -82,22 +88,23 @@ export class ColumnValues {
 
   /** Parses a cell, and records its unit and notation. Returns NaN if it has no usable value. */
   private read(text: string, line: number): number {
-    if (!this.isState && PLAIN_NUMBER.test(text)) {
+    if (!this.isBoolean && PLAIN_NUMBER.test(text)) {
       if (text.includes(".")) this.notation.decimalMarks.add(".");
       this.useUnit("");
       return Number(text);
     }
     if (isNoValue(text)) return Number.NaN;
 
-    // A column called "occupancy" can hold a state or a number of people.
+    // A column called "occupancy" starts as yes-or-no motion. A value of 2 or more shows that it
+    // counts people.
     if (this.kind === "motion" && Number(text) >= 2 && /occupan/i.test(this.name)) {
       this.kind = "count";
-      this.isState = false;
+      this.isBoolean = false;
     }
 
     const written = readValue(this.kind, text);
     if (!written.ok) {
-      this.skipped.add(line, this.isState ? "bad-state" : "bad-number", text);
+      this.skipped.add(line, this.isBoolean ? "bad-state" : "bad-number", text);
       return Number.NaN;
     }
 
@@ -120,8 +127,9 @@ export class ColumnValues {
 }
 
 /**
- * Returns the index of the first row after the clocks went back. In an hourly log, the time never
- * decreases, but the same time appears twice.
+ * Returns the index of the first row after the clocks went back, or the number of rows if there is
+ * none. Usually the time jumps back, as from 01:50 to 01:00. In an hourly log, 01:00 simply appears
+ * twice, so the second half of the rows is the second pass.
  */
 function findSecondPass(night: readonly RowTime[]): number {
   const jumpIndex = night.findIndex(({ atMs }, index) => atMs < (night[index - 1]?.atMs ?? 0));

@@ -34,7 +34,9 @@ export interface Corrections {
   readonly dateOrder: DateOrder | undefined;
   /** The IANA time zone for timestamps that don't specify one. */
   readonly timeZone: string;
-  /** The dashboard's corrections, by the position of a column in the explanation. */
+  /**
+   * The corrections made on the dashboard, by a column's position in the list that the user sees.
+   */
   readonly byIndex?: Readonly<Record<number, ColumnFields>>;
 }
 
@@ -63,6 +65,7 @@ export function parseCorrection(text: string): ColumnCorrection {
   if (pattern.includes("*")) {
     return { pattern, fields: { ...named, ...(unit && { commonUnit: unit }) } };
   }
+  // Naming a column exactly also undoes an earlier correction that ignored it, such as "*:ignore".
   return { pattern, fields: { ...named, ...(unit && { unit }), isNamed: true, isIgnored: false } };
 }
 

@@ -20,8 +20,9 @@ import {
 const SAMPLE_ROWS = 200;
 
 /**
- * Reads a file in any of the layouts. Bad rows and values are skipped, and the explanation lists
- * them. There are no series if all columns are ignored.
+ * Reads a file, and returns its series of readings with an explanation of how it was understood.
+ * Bad rows and values are skipped, and the explanation lists them. `corrections` are the user's
+ * overrides, such as the time zone or the meaning of a column.
  *
  * @throws `UnreadableFile` if the file has no readable times, or lacks a header that it needs.
  */
@@ -44,6 +45,7 @@ export async function readCsv(
 /** Refuses a file whose times depend on a zone such as CST, which exists in several countries. */
 function checkZone({ timeHeading, sample, zoneColumn, firstTime }: SheetHeader): void {
   const zone = zoneOfHeading(timeHeading) || (sample[0]?.[zoneColumn] ?? "");
+  // If the first time can be parsed without the zone, but not with it, the zone is the problem.
   if (isTime(firstTime) && !isTimeIn(zone, firstTime))
     throw new UnreadableFile({ code: "unclear-zone", text: zone });
 }

@@ -16,7 +16,7 @@ export interface SheetHeader {
   readonly headings: readonly string[];
   /** The last line of the header. The readings follow it. */
   readonly line: number;
-  /** The first rows that have a time, and the file's usual number of cells. */
+  /** The first rows of data. Each has a time, and as many cells as most rows in the file. */
   readonly sample: readonly (readonly string[])[];
   /** The column of the time, or those of the date, the time of day, and AM or PM. */
   readonly timeColumns: readonly number[];
@@ -36,7 +36,7 @@ export function findHeader(rows: readonly CsvRow[]): SheetHeader {
   if (firstRow === undefined) throw new UnreadableFile({ code: "no-times" });
 
   const above = rows.filter(({ line, cells }) => line < firstRow.line && !cells.some(isTime));
-  const [headerRow = nameColumns(firstRow.cells)] = [...above].sort(
+  const [headerRow = inventHeader(firstRow.cells)] = [...above].sort(
     (left, right) => rateAsHeader(right) - rateAsHeader(left),
   );
 
@@ -85,13 +85,13 @@ function findDataRows(rows: readonly CsvRow[]): readonly CsvRow[] {
  * Makes up the header of a file that has none. This isn't safe if a row contains words, because
  * they may name its room or its kind of reading.
  */
-function nameColumns(firstRow: readonly string[]): CsvRow {
+function inventHeader(firstRow: readonly string[]): CsvRow {
   const values = firstRow.filter((cell) => cell !== "" && !isTime(cell) && !isClock(cell));
   if (values.some((cell) => !/^[+-]?\d/.test(cell)))
     throw new UnreadableFile({ code: "no-header" });
 
   const cells = firstRow.map((cell, index) => {
-    // The name of the file often says what its only value is.
+    // A single value gets the general heading "Value", so that the file's name can say what it is.
     const name = values.length === 1 && values[0] === cell ? "Value" : `Column ${index + 1}`;
 
     // A cell such as "21.5 °C" reveals the unit of its column.
@@ -137,7 +137,8 @@ function findTimeColumns(headings: readonly string[], firstRow: readonly string[
   const named = times.filter((index) => TIME_HEADING.test(headings[index] ?? ""));
   const candidates = named.length > 0 ? named : times;
 
-  // If a time of day can't be appended to a cell, the cell already includes one.
+  // Look for a cell with both a date and a time of day. Appending " 0:00" keeps "2026-04-11" valid,
+  // but makes "2026-04-11 09:30" invalid.
   const complete = candidates.find((index) => !isTime(`${firstRow[index]} 0:00`));
   if (complete !== undefined) return [complete];
 

@@ -103,6 +103,8 @@ export function interpret(sheet: Sheet): UnderstoodFile {
     if ("ignored" in outcome) continue;
 
     const { kind } = outcome;
+    // "entities" is Home Assistant's export, which only lists changes, so we fill in regular
+    // readings between them. For other layouts, we only drop the skipped values, which are NaN.
     const points =
       layout === "entities" ? regularReadings(kind, written, sheet.lastMs) : dropGaps(written);
     combined += countRepeatedTimes(points.times);
@@ -127,7 +129,11 @@ function explainTimes(sheet: Sheet): Explanation["time"] {
   };
 }
 
-/** Corrects values such as "1,200" in place, or skips them if the file's notation is unknown. */
+/**
+ * Corrects values such as "1,200" in place, which could mean 1.2 or 1200. The decimal mark of the
+ * column decides, or else that of the whole file (`fileMark`). If neither is known, they are
+ * skipped.
+ */
 function resolveThousands(column: ColumnValues, values: Float64Array, fileMark?: string): void {
   const { notation, skipped } = column;
   const decimalMark = findDecimalMark([notation]) ?? fileMark;
@@ -167,6 +173,7 @@ function findStrays({ kind, units }: ColumnValues, values: Float64Array, assumed
 /** Converts the values to the unit of their kind, in place. Those that are wrong become NaN. */
 function convertColumn(column: ColumnValues, values: Float64Array): UsedValues | IgnoredValues {
   const { kind } = column;
+  // The estimate only samples the values, so it can miss the few numbers of a sparse column.
   const median =
     estimateQuantile(values.length, (index) => values[index] ?? 0, 0.5) ??
     values.find((value) => !Number.isNaN(value));
@@ -228,6 +235,10 @@ function chooseUnit(
   return unit === undefined ? undefined : { unit, from: "assumed" };
 }
 
+/**
+ * Returns the function that converts from a unit, or undefined if the unit is unknown. The kind's
+ * own unit is passed on as "", which means no conversion.
+ */
 function conversionFrom(kind: Kind, unit: string) {
   return conversionOf(kind, unit === unitOf(kind) ? "" : unit);
 }

@@ -1,5 +1,9 @@
 // Decides the room, kind and unit of each series in a CSV file, from its name and from the user's
 // corrections. A series holds the values of one sensor and kind.
+//
+// The name is parsed into a `Heading`. "Kitchen temp (°F)" has a kind, a unit and the `place`
+// "Kitchen", which is whatever words remain. A heading can also have a `doubt`, such as "outdoors",
+// which is a reason to ignore the series.
 
 import { nearest } from "../../text/nearest.ts";
 import { KIND_NAMES, type Kind } from "../kind.ts";
@@ -45,8 +49,8 @@ export interface Meaning {
 export type UnitSource = "--column" | "unit column" | "heading" | "cells" | "assumed";
 
 /**
- * Returns the meaning of a series, or the reason to ignore it. A heading's `doubt`, such as
- * "outdoors", is such a reason unless the user has asked for the series.
+ * Returns the meaning of a series, or the reason to ignore it. The user can overrule a doubt by
+ * giving the series a kind, or by naming it in a correction without a wildcard (`isNamed`).
  */
 export function meaningOf(series: NamedSeries): Meaning | FileReason {
   const { given } = series;
@@ -60,14 +64,15 @@ export function meaningOf(series: NamedSeries): Meaning | FileReason {
   return { kind, stated: statedUnit(series, kind) };
 }
 
-/** The room of a series, and the name that tells it from the room's other sensors, or "". */
+/** Returns the room of a series, and a name that tells it from the room's other sensors (or ""). */
 export function placeSeries(
   series: NamedSeries,
   sheet: { readonly file: string; readonly layout: Layout; readonly isOneRoom: boolean },
 ) {
   const place = (sheet.isOneRoom ? "" : series.heading.place) || series.sensor;
 
-  // Prefer the user's correction, then the room column, the place, and finally the file's name.
+  // Prefer the user's correction, then the room column, the place, and finally the file's name. A
+  // place such as "DHT22" names a chip, and not a room.
   const room =
     series.given.room ??
     (series.room || (!isChip(place) && roomNamed(place)) || roomOfFile(sheet.file));
@@ -94,7 +99,8 @@ export function headingOf(
   if (heading.kind === "count" && !PEOPLE.test(name)) return { ...heading, doubt: "counter" };
   if (!VALUE_HEADING.test(name)) return heading;
 
-  // The file lab-temperature.csv has a column such as "mean (degC)".
+  // A heading such as "mean (degC)" doesn't say what was measured. Take the kind and the place from
+  // the file's name, such as lab-temperature.csv.
   const ofFile = readHeading(roomOfFile(file), given);
   if (ofFile.kind === undefined) return heading;
   return { ...readHeading(name, ofFile.kind), place: ofFile.place, doubt: ofFile.doubt };
@@ -108,7 +114,8 @@ function headingOfEntity(id: string, given: Kind | undefined): Heading {
 
 /**
  * Whether all columns belong to one room. That is assumed if at least one heading names no place,
- * and no temperature's heading names a place.
+ * and no temperature's heading names a place. "Temperature" and "Desk light" describe one room, but
+ * "Lab temperature" and "Humidity" may not.
  */
 export function describesOneRoom(named: readonly NamedSeries[]): boolean {
   const used = named.filter(({ heading, name }) => {
@@ -120,6 +127,7 @@ export function describesOneRoom(named: readonly NamedSeries[]): boolean {
 }
 
 function statedUnit({ unit, heading, given }: NamedSeries, kind: Kind): Meaning["stated"] {
+  // `commonUnit` comes from a correction with a wildcard, so it may not fit this series' kind.
   const { commonUnit = "" } = given;
   if (given.unit !== undefined) return { unit: given.unit, from: "--column" };
   if (isUnitOf(kind, commonUnit)) return { unit: commonUnit, from: "--column" };

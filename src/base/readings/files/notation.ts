@@ -8,7 +8,7 @@ import { NumberList } from "./points.ts";
 const AMBIGUOUS = /^[+−-]?[1-9]\d{0,2}[.,]\d{3}(?![\d.,e])/i;
 /** Captures a number's last mark, such as the comma in "1.013,2". */
 const LAST_MARK = /([.,])\d+(?![\d.,])/;
-/** These kinds never reach 1,000 in any unit. */
+/** These kinds never reach 1,000 in any unit, so their mark is always a decimal separator. */
 const SMALL_KINDS: readonly Kind[] = ["temperature", "humidity", "sound", "voc"];
 
 /** How the numbers of one column are written. */

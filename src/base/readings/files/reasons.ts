@@ -1,4 +1,5 @@
-// Why a file, a column or a row can't be used. Reasons have codes, so that they can be translated.
+// The reasons why a CSV file of readings, or one of its columns or rows, can't be imported. Reasons
+// have codes, so that they can be translated.
 
 import type { Catalogues } from "../../language/catalogues.ts";
 import type { LanguageCode } from "../../language/languages.ts";
@@ -56,7 +57,10 @@ export function fileReasonText({ code, text = "" }: FileReason, language: Langua
   return textsIn(language, "import")(`reasons.${code}`, { text });
 }
 
-/** Explains an `UnreadableFile`. If all rows were skipped, it gives the first row's reason. */
+/**
+ * Explains an `UnreadableFile`. If all rows were skipped, `why` is the first group of
+ * `SkippedLines`, which is recognised by its `lines`.
+ */
 export function unreadableText(why: FileReason, language: LanguageCode): string {
   const reason = fileReasonText(why, language);
   return "lines" in why ? textsIn(language, "import")("noUsableRows", { reason }) : reason;

@@ -39,7 +39,8 @@ async function* readLines(source: CsvSource): AsyncGenerator<string[]> {
   let lines: string[] = [];
   let partialLine = "";
   for await (const text of decode(source)) {
-    // A carriage return at the end of a chunk may be followed by a line feed in the next one.
+    // Split at "\n", "\r\n", "\r\r\n" or a lone "\r". Don't split at a "\r" at the end of a chunk,
+    // because its "\n" may be in the next one.
     lines = lines.concat((partialLine + text).split(/\r{0,2}\n|\r(?!\r?$)/));
     partialLine = lines.pop() ?? "";
     if (partialLine.length > LINE_LENGTH_MAX) throw new UnreadableFile({ code: "not-csv" });
@@ -55,19 +56,19 @@ async function* readLines(source: CsvSource): AsyncGenerator<string[]> {
 }
 
 /**
- * Yields the file's text. Excel saves in UTF-8, UTF-16 or Latin-1. The first characters that aren't
- * ASCII decide.
+ * Yields the file's text. Excel saves in UTF-8, UTF-16 or Latin-1. Without a byte order mark, we
+ * assume UTF-8, and switch to Latin-1 if invalid bytes come before any valid non-ASCII character.
  */
 async function* decode(source: CsvSource): AsyncGenerator<string> {
   let decoder: InstanceType<typeof TextDecoder> | undefined;
-  let isDecided = false;
+  let hasValidNonAscii = false;
   for await (const bytes of source.chunks()) {
     decoder ??= new TextDecoder(findEncoding(bytes));
     let text = decoder.decode(bytes, { stream: true });
-    isDecided ||= /[\u0080-\ufffc]/.test(text);
+    hasValidNonAscii ||= /[\u0080-\ufffc]/.test(text);
 
     // The decoder writes U+FFFD for bytes that aren't valid UTF-8.
-    if (!isDecided && decoder.encoding === "utf-8" && text.includes("\ufffd")) {
+    if (!hasValidNonAscii && decoder.encoding === "utf-8" && text.includes("\ufffd")) {
       decoder = new TextDecoder("latin1");
       text = decoder.decode(bytes);
     }
@@ -122,6 +123,7 @@ function splitLines(lines: readonly string[], firstLine: number, separator: stri
 
   const records = parseQuoted([...quoted.values()], separator);
   for (const [index, row] of [...quoted.keys()].entries()) row.cells = records[index] ?? [];
+  // A row without cells couldn't be parsed. Keep it, so that the caller can report it.
   return rows.filter(({ cells }) => cells.length === 0 || cells.some((cell) => cell !== ""));
 }
 
@@ -138,6 +140,7 @@ function findLastLine(lines: readonly string[], first: number, separator: string
   if (!hasOpenQuote(lines[first] ?? "")) return first;
 
   const following = lines.slice(first + 1, first + ROW_LINES_MAX);
+  // If no line closes the quote, the length is 0, and the row ends on its first line.
   const length = following.findIndex(hasOpenQuote) + 1;
   const [restOfCell = ""] = following.slice(0, length).join(" ").split('"');
 

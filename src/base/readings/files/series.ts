@@ -1,4 +1,4 @@
-// Joins the readings of each sensor into one series, as the history needs them.
+// Joins the readings from imported CSV files into one sorted series for each room, sensor and kind.
 
 import { groupBy } from "../../group-by.ts";
 import { roomKey } from "../../text/room-name.ts";
@@ -40,6 +40,8 @@ export function joinSeries(parts: readonly SeriesPart[]): readonly FileSeries[] 
     const room = inRoom[0]?.room ?? "";
     for (const [sensor, ofSensor] of groupBy(inRoom, (part) => nameSensor(room, part))) {
       for (const [kind, ofKind] of groupBy(ofSensor, (part) => part.kind)) {
+        // Some files only log a state, such as an open door, when it changes. `repeatLoggedStates`
+        // fills the time between those changes with readings.
         const points = repeatLoggedStates(kind, combineTimes(kind, concatenate(ofKind)));
         series.push({ ...points, room, sensor, kind, intervalMs: findUsualPause(points.times) });
       }
@@ -67,6 +69,9 @@ export function countReadings(
   return counts;
 }
 
+/**
+ * Returns the sensor's name, or a default such as "lab co2". A name that is too long keeps its end.
+ */
 function nameSensor(room: string, { sensor, kind }: SeriesPart): string {
   const label = sensor.replace(/[\p{C}\s]+/gu, " ").trim() || `${room} ${kind}`;
   return label.slice(-DEVICE_NAME_LENGTH_MAX).trim();
@@ -84,8 +89,9 @@ function concatenate(parts: readonly TimedValues[]): TimedValues {
   return all.view();
 }
 
-/** Sorts points by time. Those of the same time are combined like the sensors of a room. */
+/** Sorts points by time, and merges those that have the same time with `combineValues`. */
 export function combineTimes(kind: Kind, points: TimedValues): TimedValues {
+  // There is nothing to do if each time is at least 1 ms after the previous one.
   if (isAscending(points.times, 1)) return points;
 
   const { times, values } = sortByTime(points);
@@ -101,7 +107,11 @@ export function combineTimes(kind: Kind, points: TimedValues): TimedValues {
   return combined.view();
 }
 
-/** Returns the median, the highest value (for "any") or the lowest, depending on the kind. */
+/**
+ * Merges simultaneous values by their kind's rule, which is also used for the sensors of a room.
+ * The rule "any" takes the highest value, so motion (1) wins over no motion (0). The other rules
+ * take the median or the lowest value.
+ */
 function combineValues(kind: Kind, values: Float64Array): number | undefined {
   const { combine } = KINDS[kind];
   const last = values.length - 1;

@@ -1,8 +1,11 @@
-// Finds the layout of a file, and sorts its cells into series. The unit of a series is decided
-// later, when all of its values are known.
+// Finds the layout of a CSV file of readings, and sorts its cells into series. A "series" holds the
+// values of one sensor and kind. Its unit is decided later, when all of its values are known.
 //
-// A "series" holds the values of one sensor and kind. A column has a "role" if its heading is a
-// general word such as "Room" or "Unit". See `Layout` for the ways in which files arrange values.
+// A column has a "role" if its heading is a general word such as "Room" or "Unit". The roles decide
+// which layout a file has:
+// - "columns": each row has several values, as in `time,temperature,humidity`.
+// - "rows": each row has one value and names its kind, as in `time,kind,value`.
+// - "entities": Home Assistant's export, in which each row is one change of an entity.
 
 import { isRoomName } from "../../text/room-name.ts";
 import type { Millis } from "../../time/time.ts";
@@ -87,6 +90,7 @@ export class Sheet {
   }
 
   private checkLength(cells: readonly string[]): FileReason | undefined {
+    // The CSV parser returns a row without cells if its quotes don't match.
     if (cells.length === 0) return { code: "stray-quote" };
     if (cells.length < this.cellsMin) return { code: "too-few-cells" };
 
@@ -103,13 +107,14 @@ export class Sheet {
     const atMs = this.times.read(text, zone);
     if (atMs === undefined) return this.explainBadTime(text, zone);
 
-    const series = this.findSeries(cells);
+    const series = this.findOrAddSeries(cells);
     if (series === undefined) return { code: "bad-room", text: this.cell(cells, "room") };
 
     this.example ??= { text, atMs };
     this.firstMs = Math.min(this.firstMs, atMs);
     this.lastMs = Math.max(this.lastMs, atMs);
 
+    // `repeatMs` is 0, unless this local time occurred twice because summer time ended.
     const time = { line, atMs, repeatMs: this.times.repeatMs };
     for (const { cell, content } of series) {
       const value = cells[cell] ?? "";
@@ -130,7 +135,7 @@ export class Sheet {
   }
 
   /** The series that a row has values for. Undefined if its room has no valid name. */
-  private findSeries(cells: readonly string[]): readonly SheetSeries[] | undefined {
+  private findOrAddSeries(cells: readonly string[]): readonly SheetSeries[] | undefined {
     let key = "";
     for (const column of this.keyColumns) key += `${cells[column] ?? ""}\n`;
     const known = this.seriesByKey.get(key);
@@ -149,7 +154,9 @@ export class Sheet {
     if (index >= SERIES_MAX) throw new UnreadableFile({ code: "too-many-series" });
 
     const name = this.nameOf(cells, column);
+    // The user can correct a series, either by its name or by its position.
     const given = { ...correctionOf(corrections, file, name), ...corrections.byIndex?.[index] };
+    // If a row has several values, its "Unit" cell only applies to the "Value" column.
     const hasUnitCell = column === this.roles.get("value") || this.findValueColumns().length === 1;
     const named = {
       name,
@@ -161,6 +168,7 @@ export class Sheet {
     };
 
     const meaning = meaningOf(named);
+    // A result with a `code` is a reason to ignore the series.
     const content = "code" in meaning ? meaning : new ColumnValues(name, meaning);
     const isThermostat = layout === "entities" && name.startsWith("climate.");
 

@@ -102,11 +102,13 @@ export class DateOrderFinder {
     }
 
     if (date.includes(".")) this.order ??= "dmy";
+    // A date is a clue if it is only valid in one order, as 24/03/2026 is.
     const fitting = (["dmy", "mdy"] as const).filter(
       (order) => parseDate(date, order) !== undefined,
     );
     if (fitting.length !== 1 || this.order === "ymd") return false;
 
+    // 24/03/26 rules out "mdy", but could still mean 26 March 2024, so the order isn't certain yet.
     this.order = fitting[0];
     return !mayBeginWithYear;
   }
@@ -128,6 +130,7 @@ export class TimeReader {
   private date = "";
   private dayMs: Millis | undefined;
   private rowZone = "";
+  /** Caches the zone's UTC offset for each quarter of an hour. */
   private readonly offsets = new Map<number, Millis>();
   /** A reader for each zone that the file names, or null if the name is unknown. */
   private readonly namedZones = new Map<string, TimeReader | null>();
@@ -213,6 +216,7 @@ export class TimeReader {
     if (this.lookUpOffset(localMs - afterMs) !== afterMs) return localMs - beforeMs;
     if (this.lookUpOffset(localMs - beforeMs) !== beforeMs) return localMs - afterMs;
 
+    // Both offsets fit, so the clocks showed this time twice.
     this.repeatMs = beforeMs - afterMs;
     return localMs - beforeMs;
   }

@@ -7,6 +7,7 @@ import { type LineError, refuse } from "./line-error.ts";
 import { type LineOptions, type LineReading, readLine } from "./read-line.ts";
 
 export interface CurrentReading {
+  /** The reading as it appeared in the line, before its unit was converted. */
   readonly written: LineReading;
   /** The value in the standard unit of its kind. A state is 1 or 0. */
   readonly value: number;

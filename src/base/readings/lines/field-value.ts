@@ -1,4 +1,4 @@
-// Reads the value of a field, and finds its unit.
+// Parses one value in a line that a sensor has sent, such as "Temp: 21.5 C", and finds its unit.
 
 import { ok, type Result } from "../../result.ts";
 import { conversionOf, convertUnit } from "../convert-unit.ts";
@@ -78,12 +78,13 @@ export function readField(
 
   const { value, unit } = read.value;
   if (kind === "contact" && isYesOrNo(text)) {
-    // We store a closed contact as true. "window_open: 1" is therefore inverted, "contact: 1" is
-    // used as it is, and "door: 1" is refused as unclear.
+    // We store a closed contact as true. "window_open: 1" is therefore inverted (the "open" in its
+    // label arrives as `field.unit`). "contact: 1" and a bare "1" are used as they are, and "door:
+    // 1" is refused as unclear.
     if (field.unit === "open") return ok({ kind, value: !value });
 
-    const isDefined = /contact/i.test(field.path.at(-1) ?? "contact");
-    return isDefined ? read : refuse("line-unclear-contact", text, kind);
+    const isTrueWhenClosed = /contact/i.test(field.path.at(-1) ?? "contact");
+    return isTrueWhenClosed ? read : refuse("line-unclear-contact", text, kind);
   }
 
   const isUnclear = unit === undefined && (field.requiresUnit || needsUnit(kind, Number(value)));

@@ -6,7 +6,9 @@ import { KIND_NAMES } from "../kind.ts";
 import { isNoValue, kindOfName } from "../parse-value.ts";
 
 export interface LineField {
-  /** The field's label, after those of the objects around it. A value on its own has none. */
+  /**
+   * The field's labels, such as `["BME280", "Temperature"]` in nested JSON. Empty for a bare value.
+   */
   readonly path: readonly string[];
   /** The value as it was written, perhaps with a unit. */
   readonly text: string;
@@ -47,8 +49,9 @@ const BOTH_SCALES = /(\d ?[°º*]? ?([CF]))[\s,/|~(]{1,5}-?[\d.]+ ?[°º*]? ?(?!
 const ALSO_IN_MERCURY = /(?<=Pa|mb|mbar)[\s,/(]{1,5}[\d.]+ ?(in|mm)Hg\)?/g;
 /** The place for a colon in "co2 640" and "co2,640". The number in "PM 2.5" is part of a label. */
 const BEFORE_NUMBER = /(?<=[\p{L})\]₂%]|co2|pm ?2[._]?5)(?<!\bpm)[\s,;]{1,40}(?=[-+−]?\.?\d)/giu;
+/** The place for a colon in "door open", or before the "no" in "pir no motion". */
 const BEFORE_LAST_WORD = /[\s,;]{1,40}(?=(no )?[^\s,;]+$)/i;
-/** A comma between digits is a decimal comma, and a dash before a digit is a minus. */
+/** Matches a separator between two fields. It skips the comma in "21,5" and the dash in "-3". */
 const SEPARATOR = /[\t\n;|]|,(?!\d)| [-/] /;
 const NUMBER = /^[-+−]?\.?\d/;
 /** Units of values that Watercooler doesn't use. They must not be taken for the next label. */
@@ -87,10 +90,15 @@ function addColons(line: string): string {
   return marked === line ? line.replace(BEFORE_LAST_WORD, ":") : marked;
 }
 
-/** Divides the text between two colons into a value, if there is one, and the next label. */
+/**
+ * Divides the text between two colons into a value and the next label. "44 % Temperature" gives "44
+ * %" and "Temperature". If the text is only a label, the value is undefined.
+ */
 function splitPiece(label: string, piece: string): readonly [string | undefined, string] {
   const separator = piece.search(SEPARATOR);
   const [value = "", ...words] = piece.split(/\s+/);
+  // The first word is a value if it is a number, a placeholder such as "NaN", or if it follows the
+  // name of a kind of reading, as "open" does in "door: open".
   const isValue = NUMBER.test(value) || isNoValue(value) || kindOfName(label) !== undefined;
 
   // A unit can have two words ("deg C") or one. At least one word must remain for the next label.

@@ -7,7 +7,10 @@ import { readHeading } from "../files/heading.ts";
 import type { Kind } from "../kind.ts";
 import { kindOfName } from "../parse-value.ts";
 
-/** The names of sensor chips, such as "BME280" or "DS18B20-1", say nothing about the place. */
+/**
+ * Matches the names of sensor chips, such as "BME280" or "DS18B20", which say nothing about the
+ * place. The prefixes on the second line, such as "am", only count if a digit follows.
+ */
 const CHIP = new RegExp(
   "(?<![a-z])(dht|aht|shtc?|bm[ep]|scd|htu|hdc|ccs|sgp|tsl|veml|pms|sds|mh-?z|" +
     "(am|sen|si|ds|bh|mcp|lm|ens)(?=\\d))(\\d[a-z\\d]*)?(?![a-z])",
@@ -43,8 +46,8 @@ export function isOftenRaw(kind: Kind): boolean {
 }
 
 /**
- * Parses a label, given as a path such as `["BME280", "Temperature"]`. Returns undefined if the
- * label names no kind of reading, and none is `known`.
+ * Parses a label, given as a path such as `["BME280", "Temperature"]`. Pass `known` if you already
+ * know the kind of reading. Returns undefined if the kind is neither known nor named in the label.
  */
 export function readLabel(path: readonly string[], known?: Kind): Label | undefined {
   const whole = path.join(" ");
@@ -53,15 +56,19 @@ export function readLabel(path: readonly string[], known?: Kind): Label | undefi
   // Remove the names of chips, and split "tempf" into "temp f".
   const text = whole.replace(CHIP, " ").replace(/\b(temp(?:erature)?)([cf])\b/i, "$1 $2");
   const letter = LETTERS.get(text.trim().toLowerCase());
+  // `place` has the words that are left over, and `doubt` is a reason to ignore the value, such as
+  // "outdoors".
   const { kind, unit, place, doubt } = readHeading(letter ?? text, known);
   if (kind === undefined) return undefined;
 
+  // Either the whole label names the kind, as "sound pressure" does, or no word names another kind.
   const hasOneKind =
     kindOfName(text) === kind ||
     text.split(/[^\p{L}\d]+/u).every((word) => (kindOfName(word) ?? kind) === kind);
-  const isPlain = place.split(" ").every((word) => NEUTRAL.test(word));
+  const hasOnlyNeutralWords = place.split(" ").every((word) => NEUTRAL.test(word));
   // Many programs number their messages with a field called "count".
-  const isAboutRoom = doubt === undefined && hasOneKind && isPlain && !/^count$/i.test(text);
+  const isAboutRoom =
+    doubt === undefined && hasOneKind && hasOnlyNeutralWords && !/^count$/i.test(text);
   return {
     kind,
     unit,

@@ -4,8 +4,10 @@
 // value on its own. A wrong temperature can start a heater, so if one of the values is unclear, the
 // whole line is refused with an explanation.
 //
-// Each line is split into "fields", which are values with their labels. A "remark" is a field that
-// holds a timestamp or an error instead of a measurement.
+// Each line is split into "fields". A field is a value with a `path`, which lists the labels that
+// lead to it. For example, `{"BME280":{"Temperature":21}}` has one field, with the path `["BME280",
+// "Temperature"]`. A value without a label has an empty path. A "remark" is a field that holds a
+// timestamp or an error instead of a measurement.
 
 import * as v from "valibot";
 import { ok, type Result } from "../../result.ts";
@@ -46,7 +48,10 @@ const ROUNDING_MAX = 1;
 const NOT_A_NUMBER = /(?<=:\s?)-?(nan|inf|ovf|none)(?=\s?[,}])/gi;
 /** The time of day that a serial monitor puts before each line. */
 const TIME_OF_DAY = /^\[?\d\d:\d\d:\d\d(\.\d+)?\]?( ->)? /;
-/** "light 300" is how `watercooler send` documents a value in the standard unit. */
+/**
+ * Light and sound normally need a unit. A line such as "light 300" is accepted without one, because
+ * that is the documented syntax of `watercooler send`.
+ */
 const KIND_AND_VALUE = /^(light|sound)[\s,;]+[\d.]+$/;
 
 /** Returns at least one reading, or an explanation. It never throws. */
@@ -79,6 +84,8 @@ function splitText(text: string, options: LineOptions): readonly LineField[] {
 
 /** Reads JSON such as `{"temp":21}`, `{"kind":"co2","value":640}` or `{"value":640}`. */
 function readObject(object: Values, options: LineOptions, nowWallMs: Millis): LineResult {
+  // An object is a single reading if it has a `value`, and either it or the options name the kind.
+  // In any other object, or if the user has selected fields, the keys are labels.
   const hasValue = "value" in object && options.field === undefined;
   if (!hasValue || !("kind" in object || options.kind !== undefined)) {
     const { sensor, room, at, simulated, ...values } = object;
@@ -95,6 +102,7 @@ function readObject(object: Values, options: LineOptions, nowWallMs: Millis): Li
   const record: Values = { ...Object.fromEntries(entries), at: at ?? remarks.value.at };
   if ("kind" in record) return readRecord(record, options);
 
+  // The kind comes from the options, so read `value` as a field without a label.
   const { value, unit, ...sharedFields } = record;
   const fields = splitObject({ value, unit }).map((field) => ({ ...field, path: [] }));
   return readFields(fields, options, sharedFields, nowWallMs);
@@ -118,6 +126,10 @@ export function readRecord(record: Values, options: LineOptions): LineResult {
   return read.ok ? addSharedFields([read.value], sharedFields) : read;
 }
 
+/**
+ * Returns the units from the options that apply to a kind. If the user has given exactly this kind
+ * and one unit, that unit is returned even if it doesn't suit the kind.
+ */
 function findDefaultUnits(kind: Kind, options: LineOptions): readonly string[] {
   const units = splitList(options.unit);
   const isForThisKind = units.length === 1 && kindOfName(options.kind ?? "") === kind;
@@ -143,17 +155,19 @@ function readFields(
   if (chosen.length === 0) return explainNoReadings(fields, options);
 
   const readings: SentMeasurement[] = [];
-  let skipped: LineResult | undefined;
+  let missingUnitError: LineResult | undefined;
   for (const kind of new Set(chosen.map((field) => field.kind))) {
     const ofKind = chosen.filter((field) => field.kind === kind);
     if (ofKind.every(({ text }) => isNoValue(text))) continue;
 
+    // A "light" or "noise" without a unit is often a raw analog input or radio noise
+    // (`isOftenRaw`). Skip it, and only report the missing unit if the line has no other reading.
     const read = readOneOf(ofKind, findDefaultUnits(kind, options));
     if (read.ok) readings.push(read.value);
-    else if (read.error.code === "line-needs-unit" && isOftenRaw(kind)) skipped = read;
+    else if (read.error.code === "line-needs-unit" && isOftenRaw(kind)) missingUnitError = read;
     else return read;
   }
-  if (readings.length === 0) return skipped ?? refuse("line-no-value");
+  if (readings.length === 0) return missingUnitError ?? refuse("line-no-value");
 
   const paths = chosen.map(({ path }) => path);
   const remarks = readRemarks(allFields, paths, nowWallMs);
@@ -198,7 +212,10 @@ function findDepth({ path }: LineField, paths: readonly string[]): number | unde
   return depths.find((depth) => wanted.includes(path.slice(0, depth).join(".").toLowerCase()));
 }
 
-/** Several fields of one kind are only accepted if they are one value in different units. */
+/**
+ * Reads the fields of one kind as a single measurement. Several fields are only accepted if they
+ * are the same value in different units, such as 20 °C and 68 °F. The standard unit is preferred.
+ */
 function readOneOf(
   fields: readonly (LineField & Label)[],
   defaultUnits: readonly string[],
@@ -216,6 +233,7 @@ function readOneOf(
   const best = readings.find((reading) => convert(reading, 1) === 1) ?? readings[0];
 
   const agree = Math.max(...values) - Math.min(...values) <= ROUNDING_MAX;
+  // With as many units as fields, every field was readable, and no unit occurred twice.
   if (best && agree && scales.size === fields.length) return ok(best);
   return refuse("line-several", listPaths(fields), fields[0]?.kind);
 }
@@ -226,6 +244,7 @@ function explainNoReadings(fields: readonly LineField[], options: LineOptions): 
     return refuse("line-no-field", options.field);
   }
 
+  // The kind "count" is only used to find the fields that hold a number.
   const numbers = fields.filter(({ text }) => readValue("count", text).ok);
   const [first] = numbers;
   if (first === undefined) return refuse("line-no-readings");

@@ -18,7 +18,11 @@ export function isRemark(label: string): boolean {
 
 /**
  * Returns `{ at }`, the time at which the values at `paths` were measured. Fails if the line
- * reports an error for them. A remark only applies to values within the object that contains it.
+ * reports an error for them.
+ *
+ * A remark only applies to values within the object that contains it. In
+ * {"a":{"temp":21,"error":1},"b":{"temp":22}}, the error affects the path ["a", "temp"], but not
+ * ["b", "temp"].
  */
 export function readRemarks(
   fields: readonly LineField[],

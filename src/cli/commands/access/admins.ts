@@ -26,15 +26,16 @@ export const commands = {
     );
     apiCommand(command, { example: "watercooler admins" }).action(run(list));
 
-    const action = apiAction(command);
-    action(
+    // Adds a subcommand, given its name, its description and the arguments for an example.
+    const addSubcommand = apiAction(command);
+    addSubcommand(
       "access",
       "list the administrators, sessions, API tokens, join codes and Pis that have full access",
     ).action(run(listFullAccess));
-    action("sign-out", "end one session of an administrator", "5f3a9c0e7b1d4286")
+    addSubcommand("sign-out", "end one session of an administrator", "5f3a9c0e7b1d4286")
       .argument("<session>", `the session's ID, from "watercooler admins access"`)
       .action(run(signOut));
-    action("add", "add an administrator", "Bea")
+    addSubcommand("add", "add an administrator", "Bea")
       .argument(
         "<name>",
         "the new administrator's name (you'll be asked for a password of at least " +
@@ -44,11 +45,15 @@ export const commands = {
       .addOption(VISITORS_OPTION)
       .addOption(PEOPLE_OPTION)
       .action(run(add));
-    action("rename", "rename an administrator", 'Bea "Bea Costa"')
+    addSubcommand("rename", "rename an administrator", 'Bea "Bea Costa"')
       .argument("<name>", "the administrator's name or ID")
       .argument("<new-name>", "the name that they will sign in with")
       .action(run(rename));
-    action("set-password", "set a new password, and sign the administrator out everywhere", "Bea")
+    addSubcommand(
+      "set-password",
+      "set a new password, and sign the administrator out everywhere",
+      "Bea",
+    )
       .argument("<name>", "the administrator's name or ID")
       .option(
         PASSWORD_STDIN[0],
@@ -56,7 +61,11 @@ export const commands = {
           "own line)",
       )
       .action(run(setPassword));
-    action("remove", "remove an administrator, and revoke their API tokens and join codes", "Bea")
+    addSubcommand(
+      "remove",
+      "remove an administrator, and revoke their API tokens and join codes",
+      "Bea",
+    )
       .argument("<name>", "the administrator's name or ID")
       .option(
         "--keep [tokens...]",
@@ -142,6 +151,7 @@ async function setPassword(cli: Cli, wanted: string, options: PasswordOptions): 
 
   const current = isOwnAccount ? await readPassword("Current password", options) : undefined;
   const password = await readNewPassword(name, options);
+  // `reviewAfter` makes the change, and then lists everything that still has full access.
   const review = await reviewAfter(cli, {}, () =>
     cli.api.send("PUT", `${PATH}/${id}/password`, { password, current_password: current }),
   );
@@ -163,6 +173,8 @@ interface RemoveOptions {
 async function remove(cli: Cli, wanted: string, options: RemoveOptions): Promise<void> {
   const { id, name } = await find(cli, wanted);
   const removal = { administrator: id };
+  // List everything that has full access. `on_removal` says what this removal would do to each
+  // item.
   const items = await fetchFullAccess(cli, removal);
 
   // These are the API tokens and join codes that the administrator has created.

@@ -1,7 +1,11 @@
-// Prints the list of everything that has full access, with the command that ends each item.
+// Prints everything that has full access to the office, such as administrators, tokens and Pis,
+// each with the command that ends its access.
 //
 // If an administrator or a Pi is being removed, each item's `on_removal` says what happens to it:
-// it "ends", it "ends-unless-kept" with `--keep`, or it keeps working but "needs-review".
+// - "ends": it stops working.
+// - "ends-unless-kept": it stops working, unless the user keeps it with `--keep`.
+// - "needs-review": it keeps working, although it came from that administrator or Pi.
+// - "stays": it isn't affected.
 
 import * as v from "valibot";
 import { ExitError } from "#base/exit";

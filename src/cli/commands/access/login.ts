@@ -41,10 +41,12 @@ interface LoginOptions extends NodeApiOptions, PasswordOptions {
 
 /** Saves a new session, or an API token, for later commands to the same address. */
 async function login(cli: Cli, name: string | undefined, options: LoginOptions): Promise<void> {
-  // An earlier session may have expired, and the Pi would refuse any request that carries it.
+  // Ask for the office's ID without the saved token. That token may have expired, and the Pi would
+  // then refuse the request.
   const anonymous = cli.api.withToken(undefined);
   const { office } = await anonymous.access();
   const token = options.token ? parseToken(options.token) : await signIn(anonymous, name, options);
+  // Check that the token works. `you` describes the person or API token that it belongs to.
   const { you } = await cli.api.withToken(token).access();
 
   const { base: node } = cli.api;
@@ -98,6 +100,7 @@ async function logout(cli: Cli): Promise<void> {
 /** Ends a saved session on all Pis. An API token stays valid, because others may use it too. */
 async function endSession(cli: Cli, { node, office, token }: SavedLogin): Promise<void> {
   const anonymous = new NodeClient(node, cli.signal);
+  // Don't send the token if a different office now answers at this address.
   if ((await anonymous.access()).office !== office) return;
 
   const api = anonymous.withToken(token);

@@ -22,6 +22,7 @@ export const commands = {
   tokens(command, run) {
     apiCommand(command, { example: "watercooler tokens" }).action(run(list));
 
+    // `action` adds a subcommand, given its name, its description and example arguments.
     const action = apiAction(command);
     action(
       "add",
@@ -89,6 +90,7 @@ async function create(cli: Cli, name: string, options: CreateOptions): Promise<v
   const created = await cli.api.post("/v1/tokens", body, newTokenSchema);
 
   const isForDashboard = role === "view" || role === "use";
+  // `lastingUrl` prefers the office's shared address, which still works if this Pi goes offline.
   const link = `${lastingUrl(cli.api.base, pi)}/#token=${created.token}`;
   const expiry = expires_at === null ? "never expires" : `expires on ${localTime(expires_at)}`;
   const paragraphs = [

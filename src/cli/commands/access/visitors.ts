@@ -1,4 +1,5 @@
-// The questions about visitors that the first administrator answers.
+// When the first administrator is created, these options and questions decide what visitors (people
+// who haven't signed in) can see and do.
 
 import { Option } from "commander";
 import { PEOPLE_VISIBILITIES, VISITOR_ROLES } from "#config/shared/visitor-access";
@@ -41,6 +42,7 @@ export async function askAboutVisitors(given: VisitorOptions) {
 /** Returns undefined for an empty answer, which leaves the setting as it is. */
 async function choose(question: string, choices: readonly string[]): Promise<string | undefined> {
   process.stderr.write(`\n${question}\n`);
+  // Here, "shown" means that the typing is visible, unlike that of a password.
   const typed = await readLine("Type your choice, or press Enter to skip", "shown");
   const answer = typed.trim().toLowerCase();
   if (answer === "") return undefined;

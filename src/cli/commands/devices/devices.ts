@@ -29,16 +29,23 @@ export const commands = {
       run((cli, filters: Filters) => show(cli, undefined, filters)),
     );
 
-    const action = apiAction(command);
-    action("show <device>", "show a device's readings and settings", "heater").action(run(show));
-    action("discover", "look for devices that you haven't added yet")
-      // The default allows for MQTT devices, which only appear in a Pi's second round of discovery,
-      // after up to 8 seconds.
+    // Each subcommand has a usage, a description and example arguments for its help.
+    const addSubcommand = apiAction(command);
+    addSubcommand("show <device>", "show a device's readings and settings", "heater").action(
+      run(show),
+    );
+    addSubcommand("discover", "look for devices that you haven't added yet")
+      // The default of 12 seconds allows for MQTT devices, which only appear in a Pi's second round
+      // of discovery, after up to 8 seconds.
       .addOption(forOption("how long to look", 12))
       .action(run(discover));
 
-    const editAction = (usage: string, description: string, example: string) =>
-      action(`${usage} [settings...]`, `${description} (write settings as KEY=VALUE)`, example)
+    const addEditSubcommand = (usage: string, description: string, example: string) =>
+      addSubcommand(
+        `${usage} [settings...]`,
+        `${description} (write settings as KEY=VALUE)`,
+        example,
+      )
         .option("--name <name>", "the device's display name")
         .option(
           "--room <room>",
@@ -54,23 +61,29 @@ export const commands = {
           "prompt for the device's password, or read it from standard input or " +
             "$WATERCOOLER_DEVICE_PASSWORD",
         );
-    editAction("adopt <id>", "add a discovered device", "w1-28-0316a2795f3c --room lab").action(
-      run(adopt),
-    );
-    editAction("add <platform>", "add a device manually", "gpio pin=17 kind=motion").action(
+    addEditSubcommand(
+      "adopt <id>",
+      "add a discovered device",
+      "w1-28-0316a2795f3c --room lab",
+    ).action(run(adopt));
+    addEditSubcommand("add <platform>", "add a device manually", "gpio pin=17 kind=motion").action(
       run(add),
     );
-    editAction("set <device>", "change a device's settings", "heater max_run_time=2h").action(
-      run(set),
-    );
+    addEditSubcommand(
+      "set <device>",
+      "change a device's settings",
+      "heater max_run_time=2h",
+    ).action(run(set));
 
-    action("rename <device> <new-name>", "rename a device", "climate Window").action(
+    addSubcommand("rename <device> <new-name>", "rename a device", "climate Window").action(
       run((cli, device: string, name: string) => set(cli, device, [], { name })),
     );
-    action("move <device> <room>", "move a device to another room", "climate kitchen").action(
-      run((cli, device: string, room: string) => set(cli, device, [], { room })),
-    );
-    action(
+    addSubcommand(
+      "move <device> <room>",
+      "move a device to another room",
+      "climate kitchen",
+    ).action(run((cli, device: string, room: string) => set(cli, device, [], { room })));
+    addSubcommand(
       "calibrate <device>",
       "calibrate a sensor against a reference",
       "climate --reference 21.4",
@@ -83,19 +96,24 @@ export const commands = {
       .option("--kind <kind>", "the kind of reading to calibrate", "temperature")
       .addOption(forOption("how long to measure", 30))
       .action(run(calibrate));
-    action(
+    addSubcommand(
       "set-channel <device> <kind> <name>",
       "choose which reading to use if a device reports several of the same kind",
       "board temperature room",
     ).action(run(chooseChannel));
-    action("remove <device>", "remove a device but keep its history", "heater").action(run(remove));
+    addSubcommand("remove <device>", "remove a device but keep its history", "heater").action(
+      run(remove),
+    );
 
-    const exclusions = action("exclusions", "list the periods in which readings are excluded");
+    const exclusions = addSubcommand(
+      "exclusions",
+      "list the periods in which readings are excluded",
+    );
     addPeriod(exclusions).action(run(listExclusions));
 
-    const exclusionAction = apiAction(exclusions);
+    const addExclusionSubcommand = apiAction(exclusions);
     addPeriod(
-      exclusionAction(
+      addExclusionSubcommand(
         "add <device> [kind]",
         "exclude a period of incorrect readings from charts, reports and exports",
         'climate temperature --from 09:00 --to 11:30 --note "Left on the radiator"',
@@ -104,7 +122,7 @@ export const commands = {
     )
       .option("--note <text>", "why the readings are wrong")
       .action(run(exclude));
-    exclusionAction("remove", "remove an exclusion, which restores its readings", "ID")
+    addExclusionSubcommand("remove", "remove an exclusion, which restores its readings", "ID")
       .argument("<exclusion>", `the exclusion's ID, from "watercooler devices exclusions"`)
       .action(run(restore));
   },
@@ -117,6 +135,7 @@ interface Edits {
   readonly password?: boolean;
 }
 
+/** Adds a discovered device. `pairs` are the KEY=VALUE arguments. */
 async function adopt(cli: Cli, wanted: string, pairs: string[], edits: Edits): Promise<void> {
   const discovered = (await scanForDevices(cli)).map((device) => ({ ...device, name: device.id }));
   if (discovered.length === 0) {
@@ -138,7 +157,8 @@ async function adopt(cli: Cli, wanted: string, pairs: string[], edits: Edits): P
 
   const former = (await fetchDeviceSettings(cli))[id];
 
-  // A 1-Wire thermometer ("w1") that was moved to another Pi keeps its ID and its settings.
+  // A 1-Wire thermometer ("w1") that was moved to another Pi keeps its ID and its settings. Its
+  // setting `id` is the chip's serial number.
   const isMoved = former?.platform === "w1" && former.id === settings.id;
   if (former !== undefined && !isMoved) {
     throw new ExitError(EXIT.failed, `A device with the ID ${id} already exists.`);
@@ -189,12 +209,13 @@ async function save(
   const body = {
     ...given,
     name,
+    // An unchanged Pi is already an ID. Otherwise, the user may have typed its name.
     node: pi === before.settings.node ? pi : findByNameOrId(pis, String(pi), "Pi").id,
     ...(room !== undefined && { room: String(room) }),
   };
   checkSettings(body);
 
-  const rooms = await roomsInUse(cli);
+  const roomsBeforeSave = await roomsInUse(cli);
   const request = edits.password ? { ...body, password: await readDevicePassword(cli) } : body;
   const answer = await (before.stored === undefined
     ? cli.api.send("POST", "/v1/devices", { ...request, device_id: before.id })
@@ -207,7 +228,7 @@ async function save(
 
   const { id, settings, warning } = saved;
   const title = (await roomNames(cli))(saved.room);
-  const place = rooms.has(saved.room) ? title : `the new room ${title}`;
+  const place = roomsBeforeSave.has(saved.room) ? title : `the new room ${title}`;
   const text = `Saved "${name}" (${id}) in ${place}, connected to ${piName(pis, saved.node)}.\n`;
   cli.report({ id, settings, warning }, text);
   if (warning !== undefined) cli.stderr(`warning: ${warning}\n`);

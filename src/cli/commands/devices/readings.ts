@@ -40,6 +40,7 @@ const SIGNAL_COLUMN = {
   title: "SIGNAL",
   cell: ({ signal }: { signal?: number }) =>
     signal === undefined ? "" : `${signalQuality(signal)}, ${signal} dBm`,
+  // If the terminal is too narrow, the columns with the highest rank are left out first.
   dropRank: 3,
 };
 
@@ -76,6 +77,8 @@ export async function show(cli: Cli, wanted: string | undefined, filters: Filter
     { title: "PLATFORM", cell: ({ platform }) => platform, dropRank: 2 },
     {
       title: "PI",
+      // Show the Pis that receive a wireless device. Otherwise, show the Pi that is handling the
+      // device now, or else the one that it is assigned to.
       cell: ({ node, served_by, heard_by = [] }) =>
         heard_by.map((id) => piName(pis, id)).join(", ") || piName(pis, served_by ?? node),
     },
@@ -104,8 +107,9 @@ export async function show(cli: Cli, wanted: string | undefined, filters: Filter
   if (wanted === undefined) return cli.report(rows, table);
 
   const settings = (await fetchDeviceSettings(cli).catch(() => undefined))?.[first.id];
-  const text = settings && `\n${stringify({ ...settings, node: piName(pis, settings.node) })}`;
-  const choices = (first.channels ?? []).map(({ kind, names, used }) => {
+  const settingsText =
+    settings && `\n${stringify({ ...settings, node: piName(pis, settings.node) })}`;
+  const channelHints = (first.channels ?? []).map(({ kind, names, used }) => {
     const channelList = names.map((name) => (name === used ? `${name} (in use)` : name)).join(", ");
     const command = `watercooler devices set-channel ${first.id} ${kind} NAME`;
     return (
@@ -114,7 +118,7 @@ export async function show(cli: Cli, wanted: string | undefined, filters: Filter
     );
   });
 
-  cli.report({ ...first, settings }, table + choices.join("") + (text ?? ""));
+  cli.report({ ...first, settings }, table + channelHints.join("") + (settingsText ?? ""));
   if (first.warning !== undefined) cli.stderr(`warning: ${first.warning}\n`);
 }
 
@@ -161,17 +165,18 @@ function findReading(
     name: reading.kind,
     reading,
   }));
-  const current = choices.filter(({ reading }) => !reading.stale);
+  const freshChoices = choices.filter(({ reading }) => !reading.stale);
   const isWanted = (choice: (typeof choices)[number]) => [choice.id, choice.name].includes(channel);
 
-  if (current.length === 0 || (choices.some(isWanted) && !current.some(isWanted))) {
+  // Report a stale reading here, because `findByNameOrId` would say that it doesn't exist.
+  if (freshChoices.length === 0 || (choices.some(isWanted) && !freshChoices.some(isWanted))) {
     throw new ExitError(
       EXIT.failed,
       `"${name}" has no recent ${kindText(channel)} reading. Check that the sensor is working, ` +
         "and then try again.",
     );
   }
-  return findByNameOrId(current, channel, `reading from "${name}" called`).reading;
+  return findByNameOrId(freshChoices, channel, `reading from "${name}" called`).reading;
 }
 
 /** Stores the offset that makes a sensor agree with a number, or with a sensor next to it. */
@@ -262,7 +267,7 @@ export async function chooseChannel(
   cli: Cli,
   wanted: string,
   kind: string,
-  text: string,
+  wantedChannel: string,
 ): Promise<void> {
   const { id, name, settings } = await deviceOf(cli, wanted);
   const { channels = [] } = findByNameOrId(await fetchDevices(cli), id, "device");
@@ -272,7 +277,7 @@ export async function chooseChannel(
   }
 
   const names = choice.names.map((channelName) => ({ id: channelName, name: channelName }));
-  const { id: used } = findByNameOrId(names, text, `${kind} channel`);
+  const { id: used } = findByNameOrId(names, wantedChannel, `${kind} channel`);
   if (used !== choice.used) {
     const patch = patchBetween(settings, withChannel(settings, kind, used)) ?? {};
     await cli.api.send("PATCH", `/v1/devices/${id}`, patch);

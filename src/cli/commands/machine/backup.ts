@@ -55,6 +55,7 @@ async function backup(cli: Cli, file: string, options: BackupArguments): Promise
     overwrite: options.force ? "replace" : "refuse",
     history: options.withoutHistory ? "without" : "with",
     signal: cli.signal,
+    // A running node has its databases open, so it is asked to make the copies itself.
     askForCopies: async (request) => {
       const client = localClient(cli, options, loaded.config);
       // The node responds within a few seconds even if it is still copying, so ask until it is

@@ -7,16 +7,17 @@ import { tryLoad } from "../../load-config.ts";
 
 /** Checks a configuration file. If it is invalid, throws an `ExitError` with a line per mistake. */
 export async function configCheck(cli: Cli, file: string | undefined): Promise<void> {
-  const refusal = (problems: readonly string[]) => {
+  const reportInvalid = (problems: readonly string[]) => {
     if (cli.json) cli.printJson({ ok: false, file: file ?? null, problems });
     return new ExitError(EXIT.badConfiguration, problems.join("\n"));
   };
 
   const loaded = await tryLoad(cli, { config: file });
-  if (!loaded.ok) throw refusal(loaded.error);
+  if (!loaded.ok) throw reportInvalid(loaded.error);
   const { config, path, warnings } = loaded.value;
-  const complete = withCertificate(config);
-  if (!complete.ok) throw refusal([complete.error]);
+  // Also check the HTTPS certificate and key files, if the configuration names any.
+  const certificateCheck = withCertificate(config);
+  if (!certificateCheck.ok) throw reportInvalid([certificateCheck.error]);
 
   if (cli.json) {
     return cli.printJson({ ok: true, file: path ?? null, config, problems: [], warnings });

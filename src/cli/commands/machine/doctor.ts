@@ -50,20 +50,26 @@ const TONES: Readonly<Record<Finding["state"], TerminalTone>> = {
 /** Checks this machine, its node and the mesh. Returns the exit code. */
 async function doctor(cli: Cli, options: DoctorOptions): Promise<number> {
   const findings: Finding[] = [];
-  const loaded = await tryLoad(cli, options);
-  const node = await checkNode(cli, options, loaded.ok ? loaded.value.config : undefined);
+  const loadedConfig = await tryLoad(cli, options);
+  const node = await checkNode(
+    cli,
+    options,
+    loadedConfig.ok ? loadedConfig.value.config : undefined,
+  );
 
-  if (loaded.ok) {
-    const { config, path, warnings } = loaded.value;
+  if (loadedConfig.ok) {
+    const { config, path, warnings } = loadedConfig.value;
     findings.push(
       fine("config", path ?? "There is no configuration file, so this Pi uses the defaults."),
     );
     findings.push(
       ...warnings.map((message): Finding => ({ check: "config", state: "warn", message })),
     );
+    // Check the machine itself. Suggested commands repeat the user's `--config` and `--data`.
     findings.push(...(await examine(config, node, sameNodeOptions(options))));
   } else {
-    for (const message of loaded.error) findings.push({ check: "config", state: "fail", message });
+    for (const message of loadedConfig.error)
+      findings.push({ check: "config", state: "fail", message });
   }
   findings.push(...node.findings);
 

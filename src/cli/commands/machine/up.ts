@@ -97,14 +97,17 @@ async function up(cli: Cli, options: UpOptions): Promise<number> {
     throw new ExitError(EXIT.usage, "You can't use --port, because api.listen is off.");
   }
 
+  // Read the HTTPS certificate and key into the configuration, if it names any.
   const complete = withCertificate(withOptions(config, options));
   if (!complete.ok) throw new ExitError(EXIT.badConfiguration, complete.error);
 
+  // Without a code, this creates a new office. A node that already has an office stays in it.
   if (options.new || options.join !== undefined) {
     await cli.joinOffice(config, { code: options.join, address: undefined, ifMember: "stay" });
   }
 
-  // A reload must not trust the network again, because the machine may have moved by then.
+  // Only the initial configuration gets `--trust-network`. A reload must not trust the current
+  // network again, because the machine may have moved by then.
   const initialConfig = {
     ...complete.value,
     ...(options.trustNetwork && { trustsNetwork: true as const }),
@@ -126,7 +129,10 @@ function withOptions(config: Config, options: UpOptions): Config {
   return withPort(withScan(config, options), options);
 }
 
-/** `--port` only replaces the port of `api.listen`, so that it never exposes a private API. */
+/**
+ * `--port` keeps the host in `api.listen`, so that an API that only listens on 127.0.0.1 stays
+ * private.
+ */
 function withPort(config: Config, { port }: UpOptions): Config {
   if (port === undefined) return config;
 

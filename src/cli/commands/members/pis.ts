@@ -46,6 +46,7 @@ export const commands = {
   pis(command, run) {
     addPlaceFilters(apiCommand(command, { example: "watercooler pis" })).action(run(list));
 
+    // `action` adds a subcommand, given its name, its description and example arguments.
     const action = apiAction(command);
     action(
       "add",
@@ -117,7 +118,7 @@ async function list(cli: Cli, filters: Filters): Promise<void> {
 }
 
 async function rename(cli: Cli, wanted: string, name: string): Promise<void> {
-  const pi = find(await fetchMembers(cli), wanted);
+  const pi = findPi(await fetchMembers(cli), wanted);
   await cli.api.send("PATCH", `/v1/nodes/${pi.id}`, { name });
 
   cli.report({ id: pi.id, name }, `Renamed ${pi.name ?? "the Pi"} to ${name}.\n`);
@@ -199,7 +200,7 @@ async function remove(
   }
 
   const wanted = given ?? (await cli.api.get("/v1/nodes/self/status", selfSchema)).id;
-  const pi = find(await fetchMembers(cli), wanted);
+  const pi = findPi(await fetchMembers(cli), wanted);
   await removePi(cli, pi, options);
 }
 
@@ -221,9 +222,9 @@ async function replace(
 ): Promise<void> {
   const members = await fetchMembers(cli);
   const wanted = newName ?? (await cli.api.get("/v1/nodes/self/status", selfSchema)).id;
-  const successor = find(members, wanted);
+  const successor = findPi(members, wanted);
   const others = members.filter((member) => member !== successor);
-  const old = find(others, oldName);
+  const old = findPi(others, oldName);
 
   if (old.state === "online") {
     throw new ExitError(
@@ -246,6 +247,8 @@ async function removePi(
 
   const loss = { lost: lost ? "yes" : "no" };
   const query = new URLSearchParams({ ...loss, ...(successor && { successor: successor.id }) });
+  // `reviewAfter` runs the removal, and then lists everything that still has full access to the
+  // office.
   const review = await reviewAfter(cli, { node: id, ...loss }, () =>
     cli.api.send("DELETE", `/v1/nodes/${id}?${query}`),
   );
@@ -274,7 +277,7 @@ async function handoverText(cli: Cli, old: Member, successor: Member) {
  * Finds the Pi with this name or ID. A broken Pi and its replacement often have the same name, so
  * the error for several matches shows each Pi's state.
  */
-function find(members: readonly Member[], wanted: string): Member {
+function findPi(members: readonly Member[], wanted: string): Member {
   const found = matching(members, wanted);
   const [only, ...more] = found;
   if (only !== undefined && more.length === 0) return only;
@@ -293,6 +296,10 @@ function find(members: readonly Member[], wanted: string): Member {
   );
 }
 
+/**
+ * Matches the ID, the short ID, the name, or the name with the suffix that makes it unique, as in
+ * `raspberrypi-x7k2`.
+ */
 function matching(members: readonly Member[], wanted: string): Member[] {
   return members.filter(({ id, name }) =>
     [id, shortId(id), name, distinctName(name ?? "", id as NodeId)].includes(wanted),

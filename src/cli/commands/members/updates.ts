@@ -1,4 +1,5 @@
 // The subcommands of `pis` that start, follow, resume and cancel a rollout, and that restart a Pi.
+// A rollout updates all Pis, in small groups called waves.
 
 import { EXIT, ExitError } from "#base/exit";
 import { shortId } from "#base/id";
@@ -21,7 +22,7 @@ const ROLLOUT = "/v1/updates/rollout";
 export const defineUpdateActions: DefineCommand = (command, run) => {
   const action = apiAction(command);
   const updates = action("updates", "show each Pi's version and the progress of an update");
-  updates.action(run(versions));
+  updates.action(run(showVersions));
 
   const updateAction = apiAction(updates);
   updateAction(
@@ -49,7 +50,7 @@ export const defineUpdateActions: DefineCommand = (command, run) => {
 
 const fetchUpdates = (cli: Cli) => cli.api.get("/v1/updates", updatesSchema);
 
-async function versions(cli: Cli): Promise<void> {
+async function showVersions(cli: Cli): Promise<void> {
   const updates = await fetchUpdates(cli);
   const table = cli.table(updates.nodes, [
     { title: "PI", cell: ({ name }) => name },
@@ -109,6 +110,7 @@ async function update(cli: Cli, wanted: string | undefined): Promise<void> {
   }
 
   const updates = await fetchUpdates(cli);
+  // By default, install the new release if there is one, or else retry the last rollout's version.
   const known = [updates.available, updates.version].filter((candidate) => candidate !== null);
   const version = wanted === undefined ? known[0] : expandVersion(wanted, known);
   if (version === undefined) {
@@ -155,6 +157,7 @@ async function resume(cli: Cli): Promise<void> {
 async function cancel(cli: Cli): Promise<void> {
   const updates = await fetchUpdates(cli);
   const version = rolloutVersion(updates);
+  // A Pi in the state "no-source" has no package source, so it will never update.
   const isOver = updates.nodes.every(({ state }) => state === "current" || state === "no-source");
   if (version === null || isOver) throw new ExitError(EXIT.failed, "There is no update to cancel.");
 

@@ -156,7 +156,10 @@ export async function switchActuator(
   cli.stdout(describeActuator(switched, await cli.degrees(), title));
 }
 
-/** Lifts a heater's restriction or resets a safety shut-off, by returning to automatic control. */
+/**
+ * Confirms that someone has checked a device after a safety shut-off or restriction. The Pi takes a
+ * request for automatic control as that confirmation.
+ */
 function confirm(cli: Cli, room: string, actuator: string): Promise<void> {
   return switchActuator(cli, room, actuator, "auto", {});
 }
@@ -174,6 +177,7 @@ async function showActuators(cli: Cli, text: string, actuator: string | undefine
   const found = actuator
     ? [await cli.api.get(actuatorPath(room, actuator), actuatorSchema)]
     : await cli.api.get("/v1/actuators", v.array(actuatorSchema));
+  // A thermostat can also use a shared device that is in another room.
   const relevant = found.filter((device) => device.room === room || followsThermostat(device));
 
   const actuators = [];
@@ -185,6 +189,7 @@ async function showActuators(cli: Cli, text: string, actuator: string | undefine
   const followed = actuators.some(followsThermostat) ? thermostat : undefined;
   const degrees = await cli.degrees();
   const titleOf = await roomNames(cli);
+  // `besidesOverride` leaves out the end of a manual override, which the description already gives.
   const parts = actuators.map(
     (device) =>
       describeActuator(device, degrees, titleOf(device.room)) +
@@ -207,6 +212,7 @@ function switchEventTable(
 ): string {
   if (events.length === 0) return "";
 
+  // The Pi verifies each event by repeating its decision with the recorded inputs.
   const invalid: Cell = { text: "doesn't match the recorded rule and readings", tone: "bad" };
   const text = cli.table(events, [
     { title: "TIME", cell: (event) => localTime(event.at) },

@@ -33,10 +33,15 @@ export const commands = {
   alerts(command, run) {
     addPlaceFilters(apiCommand(command, { example: "watercooler alerts" })).action(run(listAlerts));
 
-    const action = apiAction(command);
+    // Each subcommand has a name, a description and example arguments for its help.
+    const addSubcommand = apiAction(command);
     addPeriod(
       addPlaceFilters(
-        action("history", "list resolved warnings and critical alerts, newest first", "--limit 50"),
+        addSubcommand(
+          "history",
+          "list resolved warnings and critical alerts, newest first",
+          "--limit 50",
+        ),
       ),
     )
       .option(
@@ -46,16 +51,24 @@ export const commands = {
       )
       .action(run(listHistory));
 
-    const silences = action("silences", "list the silences that haven't expired");
+    const silences = addSubcommand("silences", "list the silences that haven't expired");
     silences.action(run(listSilences));
 
-    const silenceAction = apiAction(silences);
-    silenceAction("add", "pause an alert's notifications", 'leak --for 4h --note "Plumber called"')
+    const addSilenceSubcommand = apiAction(silences);
+    addSilenceSubcommand(
+      "add",
+      "pause an alert's notifications",
+      'leak --for 4h --note "Plumber called"',
+    )
       .argument("<alert>", ID_HELP)
       .requiredOption("--for <duration>", "how long to pause them, such as 4h or 7d", checkDuration)
       .option("--note <text>", "the reason, for the other administrators")
       .action(run(silence));
-    silenceAction("remove", "end a silence, so that the alert's notifications resume", "leak")
+    addSilenceSubcommand(
+      "remove",
+      "end a silence, so that the alert's notifications resume",
+      "leak",
+    )
       .argument("<alert>", ID_HELP)
       .action(run(unsilence));
   },
@@ -143,6 +156,7 @@ async function silence(cli: Cli, part: string, options: SilenceOptions): Promise
 async function findAlertId(cli: Cli, part: string): Promise<string> {
   const current = (await fetchAlerts(cli)).map(({ id }) => id);
   const past = (await fetchHistory(cli)).map(({ id }) => id);
+  // The exact ID of a past alert beats a partial match among the current alerts.
   if (past.includes(part)) return part;
 
   const id = matchId(current, part) ?? matchId(past, part);

@@ -21,8 +21,11 @@ export const commands = {
 async function ask(cli: Cli, words: readonly string[]): Promise<void> {
   const { locale } = terminalFormats("LC_TIME");
   const path = `/v1/ask?q=${encodeURIComponent(words.join(" "))}`;
-  const document = await cli.api.raw(locale === undefined ? path : `${path}&locale=${locale}`);
+  const rawAnswer = await cli.api.raw(locale === undefined ? path : `${path}&locale=${locale}`);
 
+  // The API changes nothing itself. For a request such as "set the lab to 22", it describes the
+  // change in `switch`, `target` or `thermostat`. `alternative` is a target to suggest if the
+  // request would have no effect.
   const {
     switch: wanted,
     target,
@@ -30,8 +33,8 @@ async function ask(cli: Cli, words: readonly string[]): Promise<void> {
     alternative,
     suggestions,
     link,
-  } = cli.api.checked(path, document, answerSchema);
-  if (cli.json) return cli.printJson(document);
+  } = cli.api.checked(path, rawAnswer, answerSchema);
+  if (cli.json) return cli.printJson(rawAnswer);
 
   // Only make changes in a terminal. A script might be forwarding questions from people who aren't
   // allowed to change anything.
@@ -41,13 +44,14 @@ async function ask(cli: Cli, words: readonly string[]): Promise<void> {
     if (thermostat !== undefined) {
       const { room, ...update } = thermostat;
       await cli.api.send("PATCH", `/v1/thermostats/${room}`, update);
+      // If there is a target too, continue below to set it.
       if (target === undefined) return showThermostat(cli, room);
     }
     if (target !== undefined) return setTarget(cli, target.room, target.kind, String(target.value));
   }
 
-  // Use the raw document, because the validated one has lost its line breaks.
-  cli.stdout(`${(document as AnswerDocument).answer}\n`);
+  // Use the raw answer, because `checked` replaces control characters, including line breaks.
+  cli.stdout(`${(rawAnswer as AnswerDocument).answer}\n`);
   if (alternative !== undefined) {
     const { room, kind, value } = alternative;
     cli.stdout(`  watercooler targets set ${room} ${kind} ${value}C\n`);

@@ -44,6 +44,7 @@ interface ImportOptions {
 }
 
 export function addImportCommands(history: Command, run: RunWork): void {
+  // `action` adds a subcommand, given its name, its description and example arguments.
   const action = apiAction(history);
   action("import", "add past readings from CSV files to the history", "readings.csv")
     .argument("<file...>", "CSV files, which can be compressed with gzip, or folders of them")
@@ -94,6 +95,7 @@ async function importFiles(cli: Cli, paths: readonly string[], options: ImportOp
   const preview = (rooms: readonly string[]) =>
     cli.api.post("/v1/imports/preview", { rooms }, importPreviewSchema);
   if (options.timeZone !== undefined) await checkZone(options.timeZone);
+  // A preview without rooms is only requested to learn the office's time zone.
   const timeZone = options.timeZone ?? (await preview([])).time_zone;
 
   const files = await readFiles(cli, paths, { ...options, timeZone });
@@ -138,6 +140,7 @@ async function readFiles(
   options: ImportOptions & { readonly timeZone: string },
 ) {
   const { room, column = [], dateOrder, timeZone } = options;
+  // `--room` is shorthand for a correction that applies to all columns.
   const columns = room === undefined ? column : [{ pattern: "*", fields: { room } }, ...column];
   const corrections = { columns, dateOrder, timeZone };
   const showProgress = startProgress(cli);
@@ -145,6 +148,7 @@ async function readFiles(
 
   try {
     const files = await readCsvFiles(paths, corrections, { signal: cli.signal, onProgress });
+    // Fail if a `--column` option matches no column, because it probably has a typo.
     checkAllApply(
       corrections,
       files.map(({ explanation }) => explanation),
@@ -184,6 +188,7 @@ async function uploadFile(cli: Cli, { explanation, series }: UnderstoodFile) {
   try {
     cli.stderr(`${t("uploading", { file })} ...\n`);
     const result = await uploadImport(send, file, series, ({ stage, share }) => {
+      // In the stage "copying", this Pi has stored the readings, and other Pis are copying them.
       isStored = stage === "copying";
       if (isStored) cli.stderr(`${t("copying")} ...\n`);
       else showProgress(t("uploading", { file }), share);
@@ -235,6 +240,7 @@ async function listImports(cli: Cli, filters: Filters): Promise<void> {
       { title: "ID", cell: ({ id }) => id },
       {
         title: "NAME",
+        // An import without a file holds late readings, which a logger sent after an outage.
         cell: ({ source, name }) => (source === "file" ? name : t("late", { name })),
       },
       { title: "READINGS", cell: ({ readings }) => String(readings) },

@@ -151,6 +151,7 @@ function chart(name: string, document: HistoryDocument, degrees: Degrees, cli: C
     cli,
   );
 
+  // Each point is a tuple of its time, mean, minimum and maximum.
   const values = points.flatMap(([, , min, max]) => [min, max]);
   const lowest = text(Math.min(...values));
   const highest = text(Math.max(...values));

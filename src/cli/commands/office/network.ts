@@ -26,24 +26,29 @@ export const commands = {
   network(command, run) {
     apiCommand(command, { example: "watercooler network" }).action(run(listHosts));
 
-    const action = apiAction(command);
-    action("show", "look up a host", "192.168.1.20")
+    // Each subcommand has a name, a description and example arguments for its help.
+    const addSubcommand = apiAction(command);
+    addSubcommand("show", "look up a host", "192.168.1.20")
       .argument("<host>", "a MAC address, an IP address, or the name of a host, person or Pi")
       .action(run(showHost));
-    action("subnets", "list your office's subnets and the Pi that scans each one").action(
+    addSubcommand("subnets", "list your office's subnets and the Pi that scans each one").action(
       run(subnets),
     );
-    action("rename", "give a host a name, or change its name", "192.168.1.20 Printer")
+    addSubcommand("rename", "give a host a name, or change its name", "192.168.1.20 Printer")
       .argument("<host>", HOST_HELP)
       .argument("<new-name>", "the new name")
       .action(run(giveName));
-    action("remove-name", "remove a host's name, and stop watching it", "Printer")
+    addSubcommand("remove-name", "remove a host's name, and stop watching it", "Printer")
       .argument("<host>", HOST_HELP)
       .action(run(removeName));
-    action("watch", "raise an alert when a named host disappears from the network", "Printer")
+    addSubcommand(
+      "watch",
+      "raise an alert when a named host disappears from the network",
+      "Printer",
+    )
       .argument("<host>", HOST_HELP)
       .action(run(watch));
-    action("unwatch", "stop watching a host", "Printer")
+    addSubcommand("unwatch", "stop watching a host", "Printer")
       .argument("<host>", HOST_HELP)
       .action(run(unwatch));
     addReporterCommands(command, run);
@@ -91,6 +96,9 @@ function notFound(text: string): ExitError {
   return new ExitError(EXIT.failed, `No known host ${what}. ${next}`);
 }
 
+/**
+ * Formats hosts as a table. A narrow terminal omits the column with the highest `dropRank` first.
+ */
 function hostsText(cli: Cli, hosts: readonly HostDocument[]): string {
   return cli.table(hosts, [
     { title: "MAC", cell: (host) => host.mac },
@@ -113,6 +121,7 @@ function addressesOf({ ip, ips }: HostDocument, hostCount: number): string {
   return ips.length > 1 ? `${ip} +${ips.length - 1}` : ip;
 }
 
+/** Lists all of a host's names. `found` is a name that was discovered on the network. */
 function nameOf({ name, node_name: pi, device, router, found }: HostDocument): string {
   const given = [name, pi && `${pi} (Pi)`, device && `${device} (device)`, router && "router"];
   return [...given, found && foundNameText(found)].filter(Boolean).join(", ");
@@ -136,8 +145,9 @@ function firstSeen({ first_seen }: HostDocument): string {
 }
 
 function notes(host: HostDocument): string {
-  // Don't mention that a router's address is shared. Every router is marked that way, so that
-  // nobody can register it as their own.
+  // Explain why the Pis can't tell whether the host is here, for example because several devices
+  // share its MAC address. That isn't worth noting for a router: every router is marked as
+  // `shared`, so that nobody can register it as their own device.
   const why = whyUnknown(host.shared && !host.router ? { reason: "shared-address" } : host);
   const request = host.requested_for && `requested registration as ${host.requested_for}`;
   const source = host.reported_by && `reported by ${host.reported_by.join(", ")}`;

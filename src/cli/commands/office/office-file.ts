@@ -23,7 +23,8 @@ import { ApiError } from "../../client.ts";
 
 const PATH = "/v1/office-file";
 /**
- * The size limits are this multiple of a configuration file's, enough for 1,000 devices and rules.
+ * An office file may be ten times as large as a Pi's configuration file. That is enough for 1,000
+ * devices and rules.
  */
 const SIZE_LIMIT_FACTOR = 10;
 
@@ -95,14 +96,15 @@ export async function readOfficeFile(
     problems.push({ keys: [], message: "The file must contain settings as YAML keys and values." });
   if (problems.length > 0) throw fileError(file, problems);
 
-  const empty = file.explain(removeBlankKeys(file, mappingOf(values)));
-  for (const line of [...file.warnings, ...empty]) cli.stderr(`warning: ${line}\n`);
+  const blankKeyWarnings = file.explain(removeBlankKeys(file, mappingOf(values)));
+  for (const line of [...file.warnings, ...blankKeyWarnings]) cli.stderr(`warning: ${line}\n`);
   return { ...file, values: mappingOf(values) };
 }
 
 /**
- * Removes the keys that were left without a value, and returns a warning for each, except for empty
- * sections. YAML reads such a key as null, which would clear a setting by accident.
+ * Removes the keys that were left blank, as in `floor:`. YAML reads them as null, which would clear
+ * a setting by accident. An explicit `floor: null` is kept. Returns a warning for each removed key,
+ * except for top-level sections.
  */
 function removeBlankKeys(file: YamlFile, values: Values): ConfigMistake[] {
   const mistaken = findMistakenKeys(values);
@@ -135,6 +137,8 @@ function findMistakenKeys(values: Values): string[] {
   const inDevices = Object.entries(mappingOf(copy.devices)).flatMap(([id, device]) => {
     if (device === null) return `devices.${id}`;
 
+    // The file may give a password, but it isn't in the device's schema, and would count as
+    // unknown.
     const { password: _, ...settings } = mappingOf(device);
     return listUnknown(findProblems(deviceSchema, settings)).map((key) => `devices.${id}.${key}`);
   });

@@ -66,6 +66,7 @@ async function listPeople(cli: Cli, filters: Filters): Promise<void> {
     cell: (person: PersonDocument) => person.building ?? "",
   };
   const titleOf = await roomNames(cli);
+  // In a narrow terminal, the columns with the highest `dropRank` are left out first.
   const text = cli.table(sorted, [
     { title: "PERSON", cell: (person) => person.person },
     { title: "STATE", cell: stateOf },
@@ -88,6 +89,7 @@ function since(person: PersonDocument): string {
   return `${person.in === null ? "last seen " : ""}${localTime(person.since)}`;
 }
 
+/** Returns the person's most recently seen phone or laptop, preferring one that is here now. */
 function latestDevice({ hosts }: PersonDocument) {
   const seenMs = ({ last_seen }: (typeof hosts)[number]) => Date.parse(last_seen ?? "") || 0;
   const latestFirst = hosts.toSorted((left, right) => seenMs(right) - seenMs(left));

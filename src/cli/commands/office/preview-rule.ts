@@ -39,8 +39,8 @@ export async function previewRule(
 }
 
 /** Shows when a room's thermostat would have asked for heat, or for cooling. */
-export async function previewThermostat(cli: Cli, text: string, options: PreviewOptions) {
-  const { room, mode, modes } = await fetchThermostat(cli, await resolveTypedRoom(cli, text));
+export async function previewThermostat(cli: Cli, roomName: string, options: PreviewOptions) {
+  const { room, mode, modes } = await fetchThermostat(cli, await resolveTypedRoom(cli, roomName));
   const kind =
     options.cooling || mode === "cool" || !modes.includes("heat") ? "cooling" : "heating";
   const degrees = await cli.degrees();
@@ -111,6 +111,7 @@ function missingReadingsNote(unknownS: number): string {
 function chart({ kind, points }: RulePreviewDocument, degrees: Degrees, cli: Cli): string {
   // Each point holds a time, a reading, and the share of its step for which the rule was active.
   const values = points.map(([, value]) => value ?? undefined);
+  // `margin` is the width of the labels on the left. Without readings, only the "on" line is drawn.
   const { lines, margin } =
     kind !== null && values.some((value) => value !== undefined)
       ? labelledChart(

@@ -47,6 +47,7 @@ interface RoomOptions {
   readonly name?: string;
   readonly floor?: string;
   readonly building?: string;
+  /** True connects a calendar, false disconnects it, and undefined leaves it as it is. */
   readonly calendar?: boolean;
   readonly bookable?: boolean;
 }
@@ -122,6 +123,7 @@ async function askForCalendarAddress(cli: Cli): Promise<string> {
 
 function describe(cli: Cli, document: RoomDocument, degrees: Degrees): string {
   const hasReadings = Object.keys(document.readings).length > 0;
+  // Pass only the key and the name, because `placeText` adds the floor and the building.
   const title = roomTitle({ room: document.room, name: document.name });
   const parts = [
     `${title}${placeText(document)}${occupancyText(document)}\n`,

@@ -19,10 +19,11 @@ export const commands = {
 } satisfies CommandFile;
 
 /**
- * The kinds of reading that get a column in the list. The view of a single room shows all kinds.
+ * The kinds of reading that get a column in the list: leaks, and those that affect comfort.
  *
- * A narrow terminal drops the highest `dropRank` first: the note, then these columns from right to
- * left (rank 2 and up), and then the columns of rank 1. Temperature, CO₂ and leaks always stay.
+ * If the terminal is too narrow, the column with the highest `dropRank` is hidden first. NOTE goes
+ * first, then these columns from right to left (rank 2 and up), and then BUILDING, FLOOR and PEOPLE
+ * (rank 1). Columns without a rank always stay.
  */
 const COLUMNS = KIND_NAMES.filter((kind) => KINDS[kind].comfort || kind === "leak").map(
   (kind, index) => ({
@@ -46,7 +47,7 @@ async function listRooms(cli: Cli, filters: Filters): Promise<void> {
     );
   }
 
-  const degrees = await cli.degrees();
+  const temperatureUnit = await cli.degrees();
   const kinds = COLUMNS.filter(({ kind }) => documents.some(({ readings }) => kind in readings));
   const byFloor = (left: RoomDocument, right: RoomDocument) =>
     compare(left.building ?? "", right.building ?? "") ||
@@ -62,7 +63,7 @@ async function listRooms(cli: Cli, filters: Filters): Promise<void> {
     { title: "FLOOR", cell: (row) => (floors.size > 1 && row.floor) || "", dropRank: 1 },
     ...kinds.map((column) => ({
       ...column,
-      cell: (row: RoomDocument) => readingCell(row, column.kind, degrees),
+      cell: (row: RoomDocument) => readingCell(row, column.kind, temperatureUnit),
     })),
     { title: "STATE", cell: stateText },
     { title: "PEOPLE", cell: (row) => String(row.occupancy.count ?? ""), dropRank: 1 },

@@ -30,6 +30,7 @@ import { exportOffice, importOffice, readOfficeFile, withLineNumbers } from "./o
 
 export const commands = {
   settings(command, run) {
+    // `action` adds a subcommand, given its usage, its description and example arguments.
     const action = apiAction(command);
     apiCommand(command, { example: "watercooler settings" }).action(run((cli) => show(cli)));
     action("show [key]", "show all settings, or a single setting", "presence").action(run(show));
@@ -116,7 +117,8 @@ async function set(cli: Cli, key: string, words: readonly string[]): Promise<voi
 async function test(cli: Cli, name: string): Promise<void> {
   const stored = Object.entries(mappingOf((await fetchSettings(cli)).values.notifications));
   const destinations = stored.map(([id, item]) => ({ id, name: itemNoun(item) }));
-  // Only administrators can see the destinations. The Pi explains that to everyone else.
+  // Only administrators can see the destinations. For anyone else the list is empty, so we send the
+  // name unchanged and let the Pi explain that they lack permission.
   const id = destinations.length > 0 ? findByNameOrId(destinations, name, "destination").id : name;
 
   const path = `/v1/notifications/${encodeURIComponent(id)}/test`;
@@ -172,6 +174,10 @@ function yamlOf(values: unknown): string {
   return stringify(values, { lineWidth: 0 });
 }
 
+/**
+ * Formats the settings as YAML. `is_complete` is false if some are hidden from this user, and
+ * `refused` lists the stored values that the Pi ignores because they are invalid.
+ */
 function describe({ values, refused, is_complete }: SettingsDocument): string {
   const lines = [yamlOf(values).trimEnd()];
   if (!is_complete)

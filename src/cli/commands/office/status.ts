@@ -53,7 +53,8 @@ async function status(cli: Cli, { verbose }: { readonly verbose?: true }): Promi
   });
   const hint = hiddenProblemsNote(access);
 
-  // Root access means that the Pi runs on this computer, so adapt the commands suggested for it.
+  // Root access means that the Pi runs on this computer. The commands that its problems suggest are
+  // then respelled to match how the user runs Watercooler, such as "node bin/watercooler.js".
   const local = access?.you.kind === "root" ? { id: self.id, respell: cli.hints.local } : undefined;
   const failures = problems.filter(({ severity }) => severity !== "info").map(withRoomTitle);
   const others = problems.filter(({ severity }) => severity === "info").map(withRoomTitle);
@@ -137,7 +138,10 @@ const STATES: Readonly<Record<string, Cell>> = {
 };
 const ORDER = Object.keys(STATES);
 
-/** The columns that `--verbose` adds. */
+/**
+ * The columns that `--verbose` adds. In a narrow terminal, the columns with the highest `dropRank`
+ * are left out first.
+ */
 const NODE_DETAILS = [
   {
     title: "CONNECTIONS",
@@ -185,8 +189,9 @@ function connectionTable(mesh: MeshDocument, nodes: readonly NodeDocument[], cli
 }
 
 /**
- * Names a connection's role in the broadcast tree (Plumtree). A "direct" connection carries the
- * entries themselves, a "backup" only announces them, and a "spare" isn't in the active view.
+ * Names a connection's role in spreading updates (Plumtree). A "direct" connection carries the
+ * updates themselves, and a "backup" only announces them. A "spare" leads to a Pi that isn't one of
+ * this Pi's current neighbours.
  */
 function connectionKind({ active, broadcast }: MeshDocument, id: string): string {
   if (!active.includes(id)) return "spare";

@@ -24,14 +24,19 @@ export const commands = {
       run(listTargets),
     );
 
-    const action = apiAction(command);
-    action("set", "set a target (a thermostat follows it until midnight)", "meeting-room 21")
+    // Adds a subcommand, given its name, its description and the arguments for an example.
+    const addSubcommand = apiAction(command);
+    addSubcommand("set", "set a target (a thermostat follows it until midnight)", "meeting-room 21")
       .argument("<room>", "the name of the room")
       .argument("[kind]", KIND_HELP)
       .argument("[value...]", "the new value, such as 21.5, 21C or 72F (or yes or no for motion)")
       .option("--allow-new-room", "set the target even if the room doesn't exist yet")
       .action(run(set));
-    action("remove", "remove a target, so that the thermostat follows its schedule again", "lab")
+    addSubcommand(
+      "remove",
+      "remove a target, so that the thermostat follows its schedule again",
+      "lab",
+    )
       .argument("<room>", "the name of the room")
       .argument("[kind]", KIND_HELP)
       .action(run(remove));
@@ -124,26 +129,30 @@ export async function setTarget(
 
   const thermostats = kind === "temperature" ? await fetchThermostats(cli) : [];
   const thermostat = thermostats.find((candidate) => candidate.room === existing?.room);
-  const note = thermostat
+  const thermostatStatus = thermostat
     ? thermostatText(thermostat, degrees, roomTitle(existing ?? { room, name: "" }))
     : "";
   if (value === null) {
     const cleared = `Cleared the ${kindText(kind)} target for ${name}.\n`;
-    return cli.report({ room, kind, value: null }, cleared + note);
+    return cli.report({ room, kind, value: null }, cleared + thermostatStatus);
   }
 
   const stored = await cli.api.get(targetPath, roomTargetSchema);
   const amount = quantity(stored.value, stored.unit, degrees);
   const confirmation = `Set the ${kindText(kind)} target for ${name} to ${amount}`;
+  // For the suggested command, use the room's key if it matches the name, as it needs no quotes.
   const roomArgument = roomKey(name) === room ? room : forShell(name);
   const comfort =
     "To make this the comfort temperature, run: " +
     `sudo watercooler thermostats set ${roomArgument} comfort ${written}`;
   const ending = thermostat ? ` until midnight. ${comfort}` : ".";
-  // Skip the warning if there is a thermostat. If it is off, `note` already says so, and explains
-  // how to turn it on.
+  // The Pi warns if the target has no effect. With a thermostat, that means that it is off, and its
+  // status already says so, and explains how to turn it on.
   if (stored.warning !== undefined && !thermostat) cli.stderr(`warning: ${stored.warning}\n`);
 
-  // In the state "today", the thermostat follows the new target, so the note would add nothing.
-  cli.report(stored, `${confirmation}${ending}\n${thermostat?.state === "today" ? "" : note}`);
+  // In the state "today", the thermostat follows the new target, so its status would add nothing.
+  cli.report(
+    stored,
+    `${confirmation}${ending}\n${thermostat?.state === "today" ? "" : thermostatStatus}`,
+  );
 }

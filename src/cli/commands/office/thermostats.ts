@@ -44,11 +44,12 @@ export const commands = {
       run(listThermostats),
     );
 
-    const action = apiAction(command);
-    action("show <room>", "show a thermostat's state and settings", "lab").action(
+    // Each subcommand has a usage, a description and example arguments for its help.
+    const addSubcommand = apiAction(command);
+    addSubcommand("show <room>", "show a thermostat's state and settings", "lab").action(
       run(async (cli, room: string) => showThermostat(cli, await resolveTypedRoom(cli, room))),
     );
-    action("set <room>", "change a setting of a room's thermostat", "lab mode heat")
+    addSubcommand("set <room>", "change a setting of a room's thermostat", "lab mode heat")
       .addArgument(new Argument("<setting>", "the setting to change").choices(Object.keys(SETTERS)))
       .argument(
         "<value...>",
@@ -63,11 +64,11 @@ export const commands = {
 
 async function set(
   cli: Cli,
-  text: string,
+  typedRoom: string,
   setting: keyof typeof SETTERS,
   words: readonly string[],
 ): Promise<void> {
-  const { room } = await fetchThermostat(cli, await resolveTypedRoom(cli, text));
+  const { room } = await fetchThermostat(cli, await resolveTypedRoom(cli, typedRoom));
   const update = SETTERS[setting](words.join(" "), await cli.degrees());
 
   await cli.api.send("PATCH", `/v1/thermostats/${room}`, update);
@@ -100,9 +101,13 @@ function parseOffset(text: string, degrees: Degrees): number {
   return differenceToCelsius(Number(amount), unit as Degrees);
 }
 
-/** Returns the days that a text such as "mon-fri 09:00-17:00" names. The Pi checks the hours. */
+/**
+ * Converts a text such as "mon-tue 09:00-17:00" into an object with these hours for `monday` and
+ * `tuesday`. The Pi validates the hours themselves.
+ */
 function parseDays(text: string): Partial<WrittenHours> {
   const [, first, last = first, hours] = /^([a-z]{3,})(?:-([a-z]{3,}))? (\S+)$/i.exec(text) ?? [];
+  // If the text didn't match, the name is missing, and "?" matches no day.
   const dayIndex = (name = "?") => WEEKDAYS.findIndex((day) => day.startsWith(name.toLowerCase()));
   if (dayIndex(first) < 0 || dayIndex(last) < dayIndex(first)) {
     const examples = '"mon-fri 09:00-17:00" or "sat closed", or use "office" for the office hours';
@@ -192,6 +197,7 @@ export function thermostatText(
 
 /** Explains what a thermostat is doing, in the office's unit and the terminal's time format. */
 function explanation(thermostat: ThermostatDocument, degrees: Degrees): string {
+  // The API's own sentence is good enough if the user expects °C and has no locale.
   if (usesApiFormats(degrees)) return thermostat.because;
   const formatDegrees = (value: number) => quantity(value, "degC", degrees);
   return explainThermostat(thermostat, terminalFormats("LC_TIME"), {

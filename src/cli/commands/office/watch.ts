@@ -113,6 +113,7 @@ async function readLive(cli: Cli, onText: (text: string) => void): Promise<ExitE
       failure ??= signal.aborted ? undefined : unreachable(api.base, failureCode(error));
     });
     socket.on("close", () => {
+      // Forget which Pi the host name resolved to, so that the next attempt can reach another one.
       api.address.release();
       clearTimeout(silence);
       signal.removeEventListener("abort", end);
@@ -150,6 +151,8 @@ type PrintChange = (key: string, state: string, line: string) => void;
  * the snapshot after a reconnection doesn't repeat everything.
  */
 function textPrinter(cli: Cli, room: string | undefined, degrees: Degrees): (text: string) => void {
+  // Holds the last state of each reading, Pi, host and person. It also holds display names, under
+  // keys that start with "room " or "name ".
   const states = new Map<string, string>();
   const print: PrintChange = (key, state, line) => {
     if (states.get(key) === state) return;
@@ -164,7 +167,8 @@ function textPrinter(cli: Cli, room: string | undefined, degrees: Degrees): (tex
     if (!parsed.success) return;
 
     printRooms(parsed.output, room, print, { trend, degrees });
-    // The first message is the current state, so only record its Pis, hosts and people.
+    // The first message is a snapshot. Its readings were printed above, but its Pis, hosts and
+    // people are only remembered, so that we can print their later changes.
     if (isFirst)
       printPisHostsAndPeople(parsed.output, states, (key, state) => states.set(key, state));
     else if (room === undefined) printPisHostsAndPeople(parsed.output, states, print);

@@ -35,18 +35,21 @@ export function parseLine(
   const isJson = text.startsWith("{");
   // A script may quote its words, as on the command line.
   const line = isJson ? text : text.replace(QUOTED, "$2");
-  const start = isJson || given.room !== undefined ? 0 : findEndOfRoom(line);
-  if (start === undefined && given.sensor === undefined) {
+
+  // This is the index at which the reading begins, such as that of "temperature" in "Meeting room
+  // temperature 21". It is 0 if no room is expected, and undefined if one is expected but missing.
+  const readingStart = isJson || given.room !== undefined ? 0 : findEndOfRoom(line);
+  if (readingStart === undefined && given.sensor === undefined) {
     return err(
       "Name the room in the command, or write each line as ROOM KIND VALUE [UNIT], where KIND " +
         "is a kind of reading such as temperature, humidity, co2 or motion.",
     );
   }
 
-  const read = readLine(line.slice(start), given, nowWallMs);
+  const read = readLine(line.slice(readingStart), given, nowWallMs);
   if (!read.ok && read.error.code === "line-no-value") return ok([]);
 
-  const room = start ? line.slice(0, start).replace(LAST_SEPARATORS, "") : given.room;
+  const room = readingStart ? line.slice(0, readingStart).replace(LAST_SEPARATORS, "") : given.room;
   return addSensor(read, { ...given, room });
 }
 
@@ -65,14 +68,23 @@ function findEndOfRoom(line: string): number | undefined {
   for (const [valuePosition, value] of words.entries()) {
     // Treat this word as the value, and look for a kind in the three words before it. The first
     // word of the line always belongs to the room.
-    const start = words.slice(Math.max(1, valuePosition - 3), valuePosition).find(({ index }) => {
-      const kind = kindOfName(line.slice(index, value.index));
-      return (
-        kind &&
-        (valuePosition === words.length - 1 || isNoValue(value[0]) || readValue(kind, value[0]).ok)
-      );
-    });
-    if (start) return LABELLED_NUMBER.test(line.slice(0, start.index)) ? undefined : start.index;
+    const firstWordOfKind = words
+      .slice(Math.max(1, valuePosition - 3), valuePosition)
+      .find(({ index }) => {
+        const kind = kindOfName(line.slice(index, value.index));
+        // The last word always counts as a value. An earlier word only does if it is valid for the
+        // kind, or says that there was no reading.
+        return (
+          kind &&
+          (valuePosition === words.length - 1 ||
+            isNoValue(value[0]) ||
+            readValue(kind, value[0]).ok)
+        );
+      });
+    if (firstWordOfKind)
+      return LABELLED_NUMBER.test(line.slice(0, firstWordOfKind.index))
+        ? undefined
+        : firstWordOfKind.index;
   }
   return undefined;
 }

@@ -31,6 +31,10 @@ export async function postReadings(cli: Cli, readings: readonly SentReading[]) {
   }
 }
 
+/**
+ * Adds a device for the reading's sensor, unless one exists. Throws if the user isn't an
+ * administrator, or if the reading is invalid.
+ */
 async function addMissingSensor(cli: Cli, reading: SentReading, roomName: string): Promise<void> {
   const { kind } = reading;
   const { you } = await cli.api.access();
@@ -45,13 +49,14 @@ async function addMissingSensor(cli: Cli, reading: SentReading, roomName: string
 
   const devices = await fetchDevices(cli);
   const isTaken = (sensor: string) => devices.some(({ id }) => id === sensor);
-  const typed = await resolveTypedRoom(cli, roomName);
+  const roomKeyOrName = await resolveTypedRoom(cli, roomName);
 
-  // If rooms have been renamed, the default sensor ID may already belong to the room that had this
-  // name before. In that case, derive the ID from the room's key instead.
+  // The default sensor ID comes from the room's name, as in "script-lab". If "Lab" was renamed and
+  // another room is now called "Lab", that ID is already taken. In that case, look the room up and
+  // derive the ID from its key, which is unique.
   const isDefaultTaken = reading.sensor === sensorOfRoom(roomName) && isTaken(reading.sensor);
-  const known = isDefaultTaken ? await visibleRoom(cli, typed) : undefined;
-  const sensor = known ? sensorOfRoom(known.room) : reading.sensor;
+  const existingRoom = isDefaultTaken ? await visibleRoom(cli, roomKeyOrName) : undefined;
+  const sensor = existingRoom ? sensorOfRoom(existingRoom.room) : reading.sensor;
   if (isTaken(sensor)) return;
 
   // Validate the reading first, so that a typo doesn't leave an unused sensor and room behind.
@@ -66,7 +71,7 @@ async function addMissingSensor(cli: Cli, reading: SentReading, roomName: string
     device_id: sensor,
     platform: "push",
     name: nameOfRoomKey(sensor),
-    room: typed,
+    room: roomKeyOrName,
   };
   const { room } = await cli.api.post("/v1/devices", device, deviceSchema);
 

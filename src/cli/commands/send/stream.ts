@@ -40,17 +40,21 @@ interface Line {
 export class ReadingStream {
   /** `late` counts the sent readings that were too old to be current, and went into the history. */
   readonly counts = { sent: 0, late: 0, failed: 0 };
-  private isWaiting = false;
+  private isRetrying = false;
   private unauthorizedTries = 0;
 
   constructor(private readonly deps: StreamDeps) {}
 
-  /** Runs until the input ends or the signal aborts. Throws if the caller may not send. */
+  /**
+   * Runs until the input ends or the signal aborts. `given` holds the fields from the command line,
+   * such as the room, which apply to every line. Throws if the Pi keeps rejecting our credentials.
+   */
   async send(input: Readable, given: GivenFields): Promise<void> {
     const waiting = this.read(input, given);
     let batch: Line[] = [];
     for await (const line of waiting) {
       batch.push(line);
+      // Send as soon as the queue is empty or the batch is full.
       if (waiting.readableLength > 0 && batch.length < BATCH_LINES_MAX) continue;
 
       await this.deliver(batch);
@@ -115,14 +119,17 @@ export class ReadingStream {
       throw error;
     }
 
-    if (this.isWaiting) this.deps.warn("The Pi is accepting readings again.");
-    this.isWaiting = false;
+    if (this.isRetrying) this.deps.warn("The Pi is accepting readings again.");
+    this.isRetrying = false;
     this.unauthorizedTries = 0;
     this.counts.sent += lines.length;
     return undefined;
   }
 
-  /** Whether the same request may work later. Throws if the error would affect every line. */
+  /**
+   * Whether the same request may work later. Warns once per outage, and throws after repeated 401s,
+   * because those would affect every line.
+   */
   private shouldRetry(error: ExitError): boolean {
     const status = error instanceof ApiError ? error.status : 0;
     if (status === 401) {
@@ -132,8 +139,8 @@ export class ReadingStream {
     }
     if (error.code !== EXIT.unreachable && !TEMPORARY_STATUSES.includes(status)) return false;
 
-    if (!this.isWaiting) this.deps.warn(`${asSentence(error.message)} Retrying every second.`);
-    this.isWaiting = true;
+    if (!this.isRetrying) this.deps.warn(`${asSentence(error.message)} Retrying every second.`);
+    this.isRetrying = true;
     return true;
   }
 

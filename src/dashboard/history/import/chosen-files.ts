@@ -1,4 +1,5 @@
-// Reads the chosen files in the browser, and asks the Pi what importing them would do.
+// Reads the CSV files of readings that the user wants to import, and asks the Pi what importing
+// them would do. The files are parsed in the browser.
 
 import type { TFunction } from "i18next";
 import type { Corrections } from "#base/readings/files/corrections";
@@ -13,7 +14,10 @@ import { errorText, send } from "../../connection/requests.ts";
 /** Files are read in pieces of this size, so that the page can redraw in between. */
 const CHUNK_BYTES = 256 * 1024;
 
-/** A file with the user's corrections. Each correction makes a new object. */
+/**
+ * A file with the user's corrections, such as its time zone. Each correction makes a new object,
+ * which isn't in the cache `alreadyRead`, so the file is parsed again.
+ */
 export interface ChosenFile extends Partial<Omit<Corrections, "columns">> {
   readonly file: File;
 }

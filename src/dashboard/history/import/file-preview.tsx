@@ -19,7 +19,9 @@ import type { ChosenFile } from "./chosen-files.ts";
 export const ROOM_LIST_ID = "import-rooms";
 
 interface Props {
+  /** The file and the user's corrections. Its `byIndex` has the corrections for each column. */
   readonly chosen: ChosenFile;
+  /** The interpreted file, or the reason why it can't be read. Only a reason has a `code`. */
   readonly outcome: UnderstoodFile | FileReason;
   correct(changes: Omit<ChosenFile, "file">): void;
 }
@@ -154,6 +156,7 @@ function RoomField({ column, given, change }: ColumnProps) {
 
 function UnitField({ column, given, change }: ColumnProps) {
   const t = useTexts("import");
+  // The unit is null for a kind of reading that has none. "" means that the user has yet to choose.
   const detectedUnit = "ignored" in column ? "" : column.unit;
   if (detectedUnit === null || column.kind === undefined) return null;
 

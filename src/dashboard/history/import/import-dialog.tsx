@@ -112,6 +112,7 @@ interface PreviewProps {
 
 function Preview({ preview: { outcomes, files, plan }, chosen, change }: PreviewProps) {
   const { language } = useLocale().settings;
+  // `files` only has the files with readings. Summarise the import only if that is all of them.
   const sentences = files.length === chosen.length ? describePlan(plan, language) : [];
   return (
     <>
@@ -144,7 +145,11 @@ function canImport({ chosen, files, plan }: FilesPreview): boolean {
   return files.length === chosen.length && plan.readings > 0 && !hasBadRoom;
 }
 
-/** Parses the chosen files. While a correction is being applied, it keeps the previous preview. */
+/**
+ * Parses the chosen files, and does so again when the user corrects something, such as a column's
+ * unit. Meanwhile, it returns the previous preview, whose `chosen` then differs from the current
+ * one.
+ */
 function usePreview(chosen: readonly ChosenFile[], setStatus: SetStatus): FilesPreview | undefined {
   const t = useTexts("import");
   const tCommon = useTexts("common");

@@ -21,6 +21,7 @@ export function ImportList({ onUndo, onLeave }: Props) {
   const t = useTexts("import");
   const read = useRead<ImportDocument[]>("/v1/imports");
   const imports = read.data ?? [];
+  // This renders nothing unless the request has failed.
   const failure = <ReadFailure read={read} what="imports" />;
   if (imports.length === 0) return failure;
 
@@ -42,6 +43,8 @@ function ImportItem({ item, onUndo, onLeave }: Props & { readonly item: ImportDo
   const tKinds = useTexts("kinds");
   const { formats, inOffice } = useLocale().format;
   const dateOf = (time: string) => formats.date(inOffice(time), "dayAndYear");
+  // An import without a file holds late readings, which a logger sent after an outage. Its `name`
+  // is that of the Pi that received them.
   const name = item.source === "file" ? item.name : t("late", { name: item.name });
   const undo = async () => {
     const result = await send("DELETE", `/v1/imports/${item.id}`);

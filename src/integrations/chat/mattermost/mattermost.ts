@@ -65,11 +65,19 @@ class Mattermost extends ChatBot {
     super(context);
   }
 
+  /**
+   * Returns an ID for this bot account that is the same on all Pis, or undefined until the server
+   * has identified the bot.
+   */
   id(): string | undefined {
     if (this.bot === undefined) return undefined;
     return this.context.records.idOf(this.name, this.settings.url, this.bot.id);
   }
 
+  /**
+   * Posts a message. After a failure, the outcome is "later" if it is worth retrying, and "refused"
+   * if it isn't.
+   */
   async post({ channel, text, thread }: Post): Promise<Delivery> {
     try {
       const id = await this.resolveChannelId(channel);
@@ -112,9 +120,9 @@ class Mattermost extends ChatBot {
   private connect(bot: User): Promise<ChatSession | Failure> {
     const { url: server } = this.settings;
     const url = `${server.replace(/^http/, "ws")}/api/v4/websocket`;
-    const tunnel = new AbortController();
+    const proxyTunnel = new AbortController();
     const socket = new WebSocket(url, {
-      ...(/^wss:/i.test(url) && secureOptions(new URL(url), tunnel.signal)),
+      ...(/^wss:/i.test(url) && secureOptions(new URL(url), proxyTunnel.signal)),
       headers: { Authorization: `Bearer ${this.settings.token}` },
       handshakeTimeout: OPEN_MS_MAX,
       maxPayload: EVENT_BYTES_MAX,
@@ -138,7 +146,7 @@ class Mattermost extends ChatBot {
 
     const lost = new Promise<Diagnosis>((resolve) => {
       socket.on("close", () => {
-        tunnel.abort();
+        proxyTunnel.abort();
         clearInterval(ping);
         cancelTimeout();
         resolve(reason);
@@ -150,6 +158,8 @@ class Mattermost extends ChatBot {
     };
 
     return new Promise((resolve) => {
+      // A connection that closes before "hello" has failed to open. After "hello", this has no
+      // effect.
       void lost.then((why) => resolve({ outcome: "later", reason: why }));
       socket.on("message", (bytes) => {
         const event = parseDocument(eventDocument, String(bytes));
@@ -183,6 +193,7 @@ class Mattermost extends ChatBot {
       channel: post.channel_id,
       // An answer in a channel goes to the question's thread. Direct messages need no thread.
       thread: post.root_id || (data.channel_type === DIRECT_CHANNEL ? undefined : post.id),
+      // Mattermost sends each post to every Pi that is connected.
       receivedBy: "all",
       done: () => {},
     });

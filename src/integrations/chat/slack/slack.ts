@@ -22,6 +22,7 @@ import { ChatBot, type ChatSession } from "../bot.ts";
 import type { ChatService, Post } from "../service.ts";
 
 const CALL_MS_MAX = 10 * SECOND_MS;
+/** How long to wait for the "hello" message with which Slack confirms a new connection. */
 const HELLO_MS_MAX = 20 * SECOND_MS;
 
 /** The Slack error codes for which a retry may succeed. */
@@ -74,13 +75,17 @@ class Slack extends ChatBot {
     super(context);
   }
 
+  /**
+   * Returns an ID for this bot that is the same on all Pis, or undefined before it has signed in.
+   */
   id(): string | undefined {
     if (this.bot === undefined) return undefined;
     return this.context.records.idOf(this.name, this.bot.team, this.bot.user);
   }
 
   async post({ channel, text, thread }: Post): Promise<Delivery> {
-    // A Pi on standby may not have a client yet, but it must be able to send test messages.
+    // Only `open` normally creates the client, but a Pi that hasn't connected to Slack must be able
+    // to send test messages too.
     this.web ??= new WebClient(this.settings.bot_token, this.options());
     try {
       await this.web.chat.postMessage({
@@ -116,6 +121,7 @@ class Slack extends ChatBot {
     return this.connect(settings.app_token, options, name);
   }
 
+  /** Opens the socket. The session has the bot's name in `as`, and `lost` resolves when it ends. */
   private async connect(
     appToken: string,
     clientOptions: WebClientOptions,
@@ -135,7 +141,8 @@ class Slack extends ChatBot {
       dispatcher: createDispatcher({ signal: connection.signal }),
     });
 
-    // The library only ends a stalled connection if it created the dispatcher itself.
+    // The dispatcher is undici's pool of connections. The library only ends a stalled connection if
+    // it created that pool itself, so we have to end ours.
     socket.on("close", () => connection.abort());
     this.guardAgainstInvalidFrames(socket);
     socket.on("slack_event", (event: SlackEvent) => this.receive(event));
@@ -216,7 +223,11 @@ class Slack extends ChatBot {
   }
 }
 
-/** Converts a library error into a failure. `refusalCode` describes a permanent refusal. */
+/**
+ * Converts a library error into a failure. The outcome "later" asks for a retry, and `isAnswer`
+ * says that Slack responded, so the network works. `refusalCode` selects the message for a
+ * permanent refusal.
+ */
 function classifyError(error: unknown, refusalCode: DiagnosisCode): Failure {
   const { code, data, retryAfter, original } = error as {
     code?: string;

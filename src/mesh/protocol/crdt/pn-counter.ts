@@ -9,7 +9,7 @@ interface Share {
   readonly minus: number;
 }
 
-/** Maps each origin to the sum of its increments (P) and the sum of its decrements (N). */
+/** Maps each node ("origin") to the sum of its increments (P) and the sum of its decrements (N). */
 export type PnCounter = ReadonlyMap<NodeId, Share>;
 
 const NOTHING: Share = { plus: 0, minus: 0 };

@@ -102,11 +102,12 @@ export function rankWrites<W extends RowWrite>(writes: readonly W[]): W[] {
 }
 
 /**
- * Merges the writes that edited the same row as `winner`, field by field. Writes with another root
- * edit are about another thing with the same key, so none of their fields passes to this row.
+ * Merges the writes that have the same root edit and priority as `winner`, field by field. A write
+ * with another root edit, such as a device that a second Pi created under the same key, is about
+ * another thing. None of its fields passes to this row.
  *
  * @param writes All concurrent writes, including the winner. Their order must be that of
- *   `rankWrites`.
+ * `rankWrites`.
  */
 export function mergeWrites(winner: RowWrite, writes: readonly RowWrite[]): RowState {
   const root = editAt(winner, []);
@@ -131,24 +132,31 @@ export function mergeWrites(winner: RowWrite, writes: readonly RowWrite[]): RowS
   return recordLosses({ value, edits }, writes);
 }
 
-/** Marks the edits of ranked `writes` as lost if they are neither replaced nor part of `state`. */
+/**
+ * Returns the merged `state` with the losing edits added to its list, each with the value that it
+ * had set. An edit has lost if no later write has replaced it, but it isn't part of `state`.
+ * `writes` must start with the winner.
+ */
 export function recordLosses(state: RowState, writes: readonly RowWrite[]): RowState {
   const edits = state.edits.filter(({ lost }) => lost === undefined);
-  const priority = writes[0]?.priority;
+  const winningPriority = writes[0]?.priority;
 
   for (const write of writes) {
-    const unlisted = write.edits.filter(
+    const unappliedEdits = write.edits.filter(
       (edit) => isCurrent(edit, writes) && !edits.some((known) => isSameEdit(known, edit)),
     );
     // If a whole row has lost, its value already includes the edits of its fields.
-    const hasLostRow = unlisted.some(({ path, lost }) => path.length === 0 && lost === undefined);
+    const hasLostRow = unappliedEdits.some(
+      ({ path, lost }) => path.length === 0 && lost === undefined,
+    );
 
-    for (const edit of unlisted) {
+    for (const edit of unappliedEdits) {
       if (hasLostRow && edit.path.length > 0 && edit.lost === undefined) continue;
 
       const value = valueAt(write.value, edit.path);
-      // A value that marks its row as deleted can still have fields, but they aren't in effect.
-      const isComparable = write.priority === priority || edit.path.length === 0;
+      // If the winner has a higher priority, as a deletion does, its value can still have fields.
+      // They aren't in effect, so a field's edit has lost even if it set the same value.
+      const isComparable = write.priority === winningPriority || edit.path.length === 0;
       const inEffect = isComparable ? valueAt(state.value, edit.path) : undefined;
 
       // An edit hasn't lost if the merged row has the same value anyway.
@@ -198,9 +206,12 @@ function displaces(field: Candidate, other: Candidate): boolean {
 /** Whether an edit exists, and none of the writes has replaced it. */
 function isCurrent(edit: Edit | undefined, writes: readonly RowWrite[]): boolean {
   if (edit === undefined) return false;
-  // A Pi that lost its data reuses version numbers, so the others only seem to have seen its write.
+  // An edit that one of these writes made itself is always current. The check below could get that
+  // wrong: a Pi that lost its data reuses version numbers, so the others seem to have seen its
+  // write.
   if (writes.some((write) => isSameWrite(write, edit))) return true;
 
+  // A write has replaced an edit if it has seen the edit, but no longer lists it.
   return writes.every(
     (write) => !hasSeenVersion(write, edit) || write.edits.some((own) => isSameEdit(own, edit)),
   );

@@ -1,6 +1,8 @@
-// Works out which writes to a key have been replaced, and which are concurrent. Each key of an LWW
-// map (`tables/lww-map.ts`) is such a register. Clocks can't be trusted, so every write lists the
-// writes that its author had seen. Two writes are concurrent if neither had seen the other.
+// Works out which writes to a key of a last-writer-wins (LWW) map have been replaced, and which are
+// concurrent. Clocks can't be trusted, so every write lists the writes that its author had seen.
+//
+// For example, node A writes version 1. B and C both see it, and each writes a version 2 that lists
+// it. A's write is now replaced. Those of B and C are concurrent, because neither lists the other.
 //
 // A write's `origin` is the node that made it, and its `stamp` is its timestamp. When a node is
 // removed, other nodes store "copies" of its writes, so that the values aren't lost.
@@ -46,7 +48,7 @@ export function compareVersioned<T>(order: Order<T>): Order<Versioned<T>> {
 const SEEN_COUNT_MAX = 58;
 const VERSION_MAX = Number.MAX_SAFE_INTEGER;
 
-/** The fields that identify a replaced write. */
+/** The binary fields that identify a replaced write. Each first argument is a field number. */
 const seenFields = {
   origin: bytes(1, 32, 32),
   version: uint(2),
@@ -62,7 +64,7 @@ export const seenWrites = (id: number) => many(nested(id, record(seenFields)), S
 /** A write that lists the writes which it replaces. */
 export interface Replacing<T> extends Versioned<T> {
   readonly seen: readonly SeenWrite[];
-  /** All versions up to this one are replaced as well. */
+  /** All versions up to and including this one are replaced too. It is 0 until `seen` overflows. */
   readonly below: number;
   /** True if the write is stored in an entry of a node other than its origin. */
   readonly isCopy?: boolean;
@@ -74,7 +76,7 @@ export function replacing(writes: readonly Replacing<unknown>[]): {
   readonly seen: readonly SeenWrite[];
   readonly below: number;
 } {
-  const known = seenBy(writes);
+  const known = collectWritesToReplace(writes);
   const overflow = known.slice(SEEN_COUNT_MAX);
   return {
     version: Math.min(VERSION_MAX, Math.max(0, ...known.map(({ version }) => version)) + 1),
@@ -111,12 +113,17 @@ export function isSameWrite(left: WriteId, right: WriteId): boolean {
 
 /** Checks whether `later` had seen this version of an origin's writes, or a higher version. */
 export function hasSeenVersion(later: Replacing<unknown>, { origin, version }: WriteId): boolean {
-  return version <= later.below || seenOf(later, origin).some((seen) => seen.version >= version);
+  return (
+    version <= later.below ||
+    listedWritesOfOrigin(later, origin).some((seen) => seen.version >= version)
+  );
 }
 
 /** Whether `later` lists exactly the write `earlier` as replaced. */
 function hasSeen(later: Replacing<unknown>, earlier: Replacing<unknown>): boolean {
-  return seenOf(later, earlier.origin).some((seenWrite) => isExactly(seenWrite, earlier));
+  return listedWritesOfOrigin(later, earlier.origin).some((seenWrite) =>
+    isExactly(seenWrite, earlier),
+  );
 }
 
 /**
@@ -124,10 +131,11 @@ function hasSeen(later: Replacing<unknown>, earlier: Replacing<unknown>): boolea
  * or because its `below` covers the version.
  */
 function outdates(later: Replacing<unknown>, earlier: Replacing<unknown>): boolean {
-  // The timestamp must be later too, because a node that has lost its data reuses versions. For a
-  // copy, the version is enough, because the node that made the copy may have missed the last
+  // If `later` lists A's version 5, it also replaces A's version 3, but only if 3 has the earlier
+  // timestamp. Otherwise, A may have lost its data and counted from 1 again, so that 3 is new. For
+  // a copy, the version is enough, because the node that made the copy may have missed the last
   // writes of the removed origin.
-  const isOutdated = seenOf(later, earlier.origin).some(
+  const isOutdated = listedWritesOfOrigin(later, earlier.origin).some(
     (seenWrite) =>
       seenWrite.version > earlier.version &&
       (earlier.isCopy || compareStamps(seenWrite, earlier.stamp) > 0),
@@ -137,7 +145,7 @@ function outdates(later: Replacing<unknown>, earlier: Replacing<unknown>): boole
   return (isOutdated || isBelow) && !hasSeen(earlier, later);
 }
 
-function seenOf({ seen }: Replacing<unknown>, origin: NodeId): readonly SeenWrite[] {
+function listedWritesOfOrigin({ seen }: Replacing<unknown>, origin: NodeId): readonly SeenWrite[] {
   const key = String(keyOfNodeId(origin));
   return seen.filter((seenWrite) => String(seenWrite.origin) === key);
 }
@@ -151,11 +159,11 @@ function isExactly(
 }
 
 /**
- * Lists the given writes, followed by the writes that they replaced, each group newest first. After
- * a crash, a node may no longer have a write that its own last write replaced, and that write must
- * stay on the list.
+ * Lists the given writes, followed by the writes that they replaced, each group newest first. The
+ * second group matters if this node has lost a replaced write in a crash. Other nodes may still
+ * have that write, and it would count again if nothing listed it.
  */
-function seenBy(writes: readonly Replacing<unknown>[]): readonly SeenWrite[] {
+function collectWritesToReplace(writes: readonly Replacing<unknown>[]): readonly SeenWrite[] {
   const present: SeenWrite[] = writes.flatMap((write, index) => {
     const origin = keyOfNodeId(write.origin);
     const isFirst = writes.findIndex((other) => isSameWrite(other, write)) === index;

@@ -3,7 +3,14 @@
 // decides when and with whom. `../replica/sync.ts` computes what to send.
 //
 // A large answer is called a transfer. It is requested in parts of about `syncBytesMax` bytes, and
-// each part consists of DELTA messages. If several peers have entries for us, they take turns.
+// each part consists of DELTA messages. The last DELTA of a part has `rest: "more"` if another part
+// follows.
+//
+// Requests are sent in three ways:
+// - Normally, a request waits in a queue, from which we ask one peer at a time.
+// - A transfer's next part is requested without queueing. After `TURN_MS`, its peer goes to the
+//   back of the queue if others are waiting.
+// - Entries that this node wrote itself, but lost in a power cut, are requested immediately.
 
 import { equalBytes } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
@@ -71,17 +78,17 @@ interface Recheck {
  * See Demers et al., PODC 1987, section 1.3. The version vector works as in Scuttlebutt.
  */
 export class AntiEntropy {
-  private syncAtMs: Millis;
+  private regularComparisonAtMs: Millis;
   /** The peers to ask for missing entries, in order. */
   private readonly waiting = new Map<NodeId, Exchange>();
-  private requestAtMs: Millis = 0;
+  private earliestRequestAtMs: Millis = 0;
   private turnEndMs: Millis = 0;
   /** The peer that is sending us a transfer, which is an answer in several parts. */
-  private source: NodeId | undefined;
+  private transferPeer: NodeId | undefined;
   /** Whether the next peer in the queue takes over an unfinished transfer. */
   private isHandingOver = false;
   /** When we stop waiting for the current part. */
-  private deadlineMs: Millis = 0;
+  private partDeadlineMs: Millis = 0;
   private readonly backlogs = new Map<NodeId, Backlog>();
   /** The peers whose last vector showed entries that this node wrote but has lost. */
   private readonly peersWithOurLostEntries = new Set<NodeId>();
@@ -93,12 +100,12 @@ export class AntiEntropy {
     private readonly parameters: OverlayParameters,
     private readonly random: Random,
   ) {
-    this.syncAtMs = jittered(random, parameters.syncMs, 0.5);
+    this.regularComparisonAtMs = jittered(random, parameters.syncMs, 0.5);
   }
 
   wakeAtMs(): Millis {
     // The regular comparison may run late, so that it can share the maintenance timer's wake-up.
-    let atMs = this.syncAtMs + this.parameters.maintenanceMs;
+    let atMs = this.regularComparisonAtMs + this.parameters.maintenanceMs;
     if (this.waiting.size > 0) atMs = Math.min(atMs, this.nextRequestMs());
     for (const recheck of this.rechecks.values()) {
       if (recheck.isPlanned) atMs = Math.min(atMs, recheck.atMs);
@@ -115,8 +122,8 @@ export class AntiEntropy {
       effects.push(...this.compare(peer));
     }
 
-    if (nowMs < this.syncAtMs) return effects;
-    this.syncAtMs = nowMs + jittered(this.random, this.parameters.syncMs, 0.3);
+    if (nowMs < this.regularComparisonAtMs) return effects;
+    this.regularComparisonAtMs = nowMs + jittered(this.random, this.parameters.syncMs, 0.3);
     const peer = pick(this.random, neighbours);
     return peer === undefined ? effects : [...effects, ...this.compare(peer)];
   }
@@ -127,14 +134,17 @@ export class AntiEntropy {
     return [{ type: "send", to: peer, message: { type: "digest", digest } }];
   }
 
-  /** Requests all missing entries from a peer that sent an entry of an unknown origin. */
+  /**
+   * Requests all missing entries from a peer that passed on an entry from a node that we don't know
+   * yet.
+   */
   requestMissing(peer: NodeId, nowMs: Millis): readonly OverlayEffect[] {
-    return this.request(peer, "one-way", nowMs);
+    return this.queueRequest(peer, "one-way", nowMs);
   }
 
   onDigest(peer: NodeId, digest: Uint8Array, nowMs: Millis): readonly OverlayEffect[] {
     if (equalBytes(digest, this.replica.digest())) return [];
-    return this.request(peer, "both-ways", nowMs);
+    return this.queueRequest(peer, "both-ways", nowMs);
   }
 
   /** Sends the entries that a peer's vector lacks. With "both-ways", also requests what we lack. */
@@ -160,7 +170,7 @@ export class AntiEntropy {
       // again.
       effects.push(this.sendVector(peer, "one-way"));
     } else if (exchange === "both-ways" && lacksFrom(this.replica, theirs)) {
-      effects.push(...this.request(peer, "one-way", nowMs));
+      effects.push(...this.queueRequest(peer, "one-way", nowMs));
     }
     return effects;
   }
@@ -171,11 +181,12 @@ export class AntiEntropy {
     backlog.deltas += 1;
     this.backlogs.set(peer, backlog);
 
-    if (rest === "more") this.source ??= peer;
-    if (this.source !== peer) return;
+    if (rest === "more") this.transferPeer ??= peer;
+    if (this.transferPeer !== peer) return;
 
-    const quietAtMs = Math.min(nowMs + DELTA_GAP_MS, this.deadlineMs);
-    this.requestAtMs = Math.max(this.requestAtMs, quietAtMs);
+    // More DELTA messages of this part may follow, so hold the queue back a little longer.
+    const quietAtMs = Math.min(nowMs + DELTA_GAP_MS, this.partDeadlineMs);
+    this.earliestRequestAtMs = Math.max(this.earliestRequestAtMs, quietAtMs);
   }
 
   /**
@@ -195,7 +206,9 @@ export class AntiEntropy {
     if (backlog.deltas === 0) this.backlogs.delete(peer);
 
     if (rest === "more" && outcome === "progress") {
-      // Lost entries of our own never wait, because a new incarnation soon supersedes them.
+      // Our own lost entries skip the queue. This node will soon rewrite all its values as a new
+      // series of writes (an "incarnation"), which supersedes the entries that haven't arrived by
+      // then.
       const isUrgent = origin === this.self || this.peersWithOurLostEntries.has(peer);
       if (isUrgent) return [this.sendVector(peer, "one-way")];
       backlog.hasMore = true;
@@ -221,7 +234,7 @@ export class AntiEntropy {
     this.waiting.delete(peer);
     this.backlogs.delete(peer);
     this.peersWithOurLostEntries.delete(peer);
-    if (this.source === peer) this.source = undefined;
+    if (this.transferPeer === peer) this.transferPeer = undefined;
   }
 
   /** Checks whether a peer has entries that this node wrote but has since lost. */
@@ -232,7 +245,7 @@ export class AntiEntropy {
   }
 
   /** Queues a request. A peer that is already in the queue keeps its place. */
-  private request(peer: NodeId, exchange: Exchange, nowMs: Millis): readonly OverlayEffect[] {
+  private queueRequest(peer: NodeId, exchange: Exchange, nowMs: Millis): readonly OverlayEffect[] {
     if (this.waiting.get(peer) !== "both-ways") this.waiting.set(peer, exchange);
     return this.requestNext(nowMs);
   }
@@ -240,13 +253,13 @@ export class AntiEntropy {
   /** Continues a transfer immediately, unless it's another peer's turn. */
   private requestMore(peer: NodeId, nowMs: Millis): readonly OverlayEffect[] {
     const exchange = this.waiting.get(peer) ?? "one-way";
-    if (this.source !== peer) return this.request(peer, exchange, nowMs);
+    if (this.transferPeer !== peer) return this.queueRequest(peer, exchange, nowMs);
 
     this.waiting.delete(peer);
     this.isHandingOver = this.waiting.size > 0 && nowMs >= this.turnEndMs;
-    if (this.isHandingOver) return this.request(peer, exchange, nowMs);
+    if (this.isHandingOver) return this.queueRequest(peer, exchange, nowMs);
 
-    return this.ask(peer, exchange, nowMs);
+    return this.requestNow(peer, exchange, nowMs);
   }
 
   private requestNext(nowMs: Millis): readonly OverlayEffect[] {
@@ -255,22 +268,27 @@ export class AntiEntropy {
 
     const [peer, exchange] = next;
     this.waiting.delete(peer);
-    this.source = this.isHandingOver ? peer : undefined;
+    this.transferPeer = this.isHandingOver ? peer : undefined;
     this.isHandingOver = false;
     this.turnEndMs = nowMs + TURN_MS;
-    return this.ask(peer, exchange, nowMs);
+    return this.requestNow(peer, exchange, nowMs);
   }
 
-  /** Returns the earliest time for the next request in the queue. */
+  /**
+   * Returns the earliest time for the next request in the queue. While a part is being merged, the
+   * queue waits, but only until the part's deadline.
+   */
   private nextRequestMs(): Millis {
-    const isMerging = this.source !== undefined && this.backlogs.has(this.source);
-    return isMerging ? Math.max(this.requestAtMs, this.deadlineMs) : this.requestAtMs;
+    const isMerging = this.transferPeer !== undefined && this.backlogs.has(this.transferPeer);
+    return isMerging
+      ? Math.max(this.earliestRequestAtMs, this.partDeadlineMs)
+      : this.earliestRequestAtMs;
   }
 
-  private ask(peer: NodeId, exchange: Exchange, nowMs: Millis): readonly OverlayEffect[] {
+  private requestNow(peer: NodeId, exchange: Exchange, nowMs: Millis): readonly OverlayEffect[] {
     const partMs = (this.parameters.syncBytesMax / PART_BYTES_PER_SECOND_MIN) * SECOND_MS;
-    this.deadlineMs = nowMs + partMs;
-    this.requestAtMs = nowMs + REQUEST_MS_MIN;
+    this.partDeadlineMs = nowMs + partMs;
+    this.earliestRequestAtMs = nowMs + REQUEST_MS_MIN;
     return [this.sendVector(peer, exchange)];
   }
 

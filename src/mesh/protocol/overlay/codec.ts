@@ -1,5 +1,7 @@
-// Converts the overlay's messages to and from the binary frames that travel over a connection. A
-// message is a record in the Protocol Buffers encoding. Unknown fields and message types are
+// Converts the messages between nodes to and from the binary frames that travel over a connection.
+// `messages.ts` explains what each message means.
+//
+// A message is a record in the Protocol Buffers encoding. Unknown fields and message types are
 // skipped, so that nodes with different versions can work together during an update.
 
 import { attempt, ByteReader, ByteWriter } from "#base/bytes/byte-stream";
@@ -39,18 +41,7 @@ import {
 
 /**
  * The current wire version. A frame consists of the wire version (one byte), the message type (a
- * varint) and the message as a record.
- *
- * | type | number | | type | number |
- * |---|---|---|---|---|
- * | join | 1 | | gossip | 16 |
- * | forward-join | 2 | | ihave | 17 |
- * | neighbor | 3 | | graft | 18 |
- * | neighbor-reply | 4 | | prune | 19 |
- * | disconnect | 5 | | digest | 32 |
- * | shuffle | 6 | | vector | 33 |
- * | shuffle-reply | 7 | | delta | 34 |
- * | ping, pong | 8, 9 | | direct | 48 |
+ * varint from `TYPE_NUMBERS`) and the message as a record.
  */
 export const WIRE_VERSION = 3;
 /**
@@ -94,8 +85,9 @@ export interface FrameCodec {
   decode(frame: Uint8Array): Result<Message, DecodeFailure>;
 }
 
-export function createFrameCodec(table: IdentityTable): FrameCodec {
-  const codecs = messageCodecs(table);
+/** `identities` converts between node IDs and the raw public keys that are sent in their place. */
+export function createFrameCodec(identities: IdentityTable): FrameCodec {
+  const codecs = messageCodecs(identities);
   const types = new Map<number, MessageType>();
   for (const [type, number] of Object.entries(TYPE_NUMBERS)) types.set(number, type as MessageType);
   return {
@@ -109,7 +101,7 @@ export function createFrameCodec(table: IdentityTable): FrameCodec {
     decode: (frame) => {
       const result = attempt(() => {
         const reader = new ByteReader(frame);
-        // Newer versions only add types and fields, so every version is accepted.
+        // Skip the wire version. Newer versions only add types and fields, so all are accepted.
         reader.varint();
         const type = types.get(reader.varint());
         if (type === undefined) return undefined;
@@ -133,8 +125,8 @@ export function addresses(id: number): Field<Address, "many"> {
   );
 }
 
-function entryField(id: number, table: IdentityTable): Field<Entry, "one"> {
-  const codec = createEntryCodec(table);
+function entryField(id: number, identities: IdentityTable): Field<Entry, "one"> {
+  const codec = createEntryCodec(identities);
   const raw = record({
     body: bytes(1, BODY_BYTES_MAX),
     signature: bytes(2, SIGNATURE_BYTES, SIGNATURE_BYTES),
@@ -152,21 +144,23 @@ function entryField(id: number, table: IdentityTable): Field<Entry, "one"> {
 /**
  * Declares the fields of each message type. In calls such as `uint(2, 255)`, the first argument is
  * the field's number on the wire, and the others limit its value or its length.
+ *
+ * A "dot" identifies one write of a node (its "origin"), and `round` counts a broadcast's hops.
  */
 function messageCodecs(
-  table: IdentityTable,
+  identities: IdentityTable,
 ): Readonly<
   Record<MessageType, { put(w: ByteWriter, m: never): void; get(r: ByteReader): object }>
 > {
-  const peer = record({ id: identity(1, table), addresses: addresses(2) });
-  const broadcast = record({ entry: entryField(1, table), round: uint(2, 255) });
+  const peer = record({ id: identity(1, identities), addresses: addresses(2) });
+  const broadcast = record({ entry: entryField(1, identities), round: uint(2, 255) });
   const announcement = record({
-    origin: identity(1, table),
+    origin: identity(1, identities),
     dot: nested(2, dotRecord),
     round: uint(3, 255),
   });
   const row = record({
-    origin: identity(1, table),
+    origin: identity(1, identities),
     position: nested(2, dotRecord),
     pending: nested(3, dotRecord),
     digest: bytes(4, ROW_DIGEST_BYTES, ROW_DIGEST_BYTES),
@@ -193,10 +187,10 @@ function messageCodecs(
       exchange: oneOf(2, ["one-way", "both-ways"]),
     }),
     delta: record({
-      origin: identity(1, table),
+      origin: identity(1, identities),
       from: nested(2, dotRecord),
       to: nested(3, dotRecord),
-      entries: many(entryField(4, table), DELTA_ENTRIES_MAX),
+      entries: many(entryField(4, identities), DELTA_ENTRIES_MAX),
       rest: oneOf(5, ["none", "more"]),
     }),
     direct: record({ content: bytes(1, DIRECT_BYTES_MAX) }),

@@ -1,5 +1,6 @@
-// The output of the overlay. The protocols do no I/O themselves. They return these descriptions of
-// what should happen, which lets the simulator run them deterministically.
+// The output of the overlay, which is the set of protocols that connect each node to a few
+// neighbours and pass entries on. The protocols do no I/O themselves. They return these
+// descriptions of what should happen, which lets the simulator run them deterministically.
 
 import type { NodeId } from "#base/id";
 import type { Entry } from "../replica/entry.ts";
@@ -23,13 +24,24 @@ export type OverlayEffect =
   | { readonly type: "direct"; readonly from: NodeId; readonly content: Uint8Array }
   /** A peer has sent something invalid. */
   | { readonly type: "misbehaved"; readonly peer: NodeId; readonly fault: ProtocolFault }
-  /** An entry was skipped because its origin exceeded its rate limit. It is fetched later. */
+  /**
+   * An entry was skipped because the node that wrote it (`origin`) exceeded its rate limit. It is
+   * fetched later.
+   */
   | { readonly type: "deferred"; readonly origin: NodeId };
 
+/**
+ * With "disconnected", the neighbour has dropped this node. With "evicted", this node has dropped
+ * the neighbour.
+ */
 export type DownReason = "connection-lost" | "silent" | "disconnected" | "evicted";
 
 /**
- * A fault that is counted against the connection on which it occurred. Only a `Misbehaviour` adds
- * penalty points, and too many points result in "banned".
+ * A fault that is counted against the connection on which it occurred.
+ * - A `Misbehaviour`, such as a forged entry, adds penalty points. The other faults don't.
+ * - "unadmitted": an entry's writer isn't known to be a member.
+ * - "full": there is no space for an entry.
+ * - "equivocation": a node has signed two entries with the same sequence number.
+ * - "banned": the peer has too many penalty points.
  */
 export type ProtocolFault = Misbehaviour | "unadmitted" | "full" | "equivocation" | "banned";

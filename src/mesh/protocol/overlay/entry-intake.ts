@@ -63,14 +63,14 @@ type Gossip = Extract<Message, { type: "gossip" }>;
 type Delta = Extract<Message, { type: "delta" }>;
 
 /** State that the jobs of one message share. A message has one job for each origin in it. */
-interface Frame {
+interface MessageProgress {
   jobsLeft: number;
   /** "new" if at least one entry was new. Otherwise "known" if at least one was a duplicate. */
   found: "new" | "known" | undefined;
 }
 
 interface Job {
-  readonly frame: Frame;
+  readonly frame: MessageProgress;
   readonly from: NodeId;
   /** The DELTA message that brought the entries, or undefined for GOSSIP. */
   readonly delta: Delta | undefined;
@@ -89,6 +89,7 @@ interface Job {
 export interface IntakeParts {
   readonly self: NodeId;
   readonly replica: Replica;
+  /** The broadcast tree, along which new entries are forwarded to neighbours. */
   readonly tree: Plumtree;
   readonly antiEntropy: AntiEntropy;
   readonly scores: PeerScores;
@@ -122,13 +123,14 @@ export class EntryIntake {
   /** Queues the entries of a message, and processes as many as the current batch allows. */
   add(from: NodeId, message: Gossip | Delta, nowMs: Millis): readonly OverlayEffect[] {
     const delta = message.type === "delta" ? message : undefined;
-    // An entry from a DELTA starts its trip through the broadcast tree here, so its hop count is 0.
+    // `round` counts an entry's hops through the broadcast tree. An entry from a DELTA starts its
+    // trip here, at 0.
     const groups =
       message.type === "delta"
         ? [[message.origin, message.entries.map((entry) => ({ entry, round: 0 }))] as const]
         : [...groupBy(message.broadcasts, ({ entry }) => entry.origin)];
 
-    const frame: Frame = { jobsLeft: groups.length, found: undefined };
+    const frame: MessageProgress = { jobsLeft: groups.length, found: undefined };
     const effects = groups.flatMap(([origin, broadcasts]) =>
       this.enqueue(origin, { from, delta, frame, broadcasts }, nowMs),
     );
@@ -157,8 +159,8 @@ export class EntryIntake {
   ): readonly OverlayEffect[] {
     const { replica, self, antiEntropy } = this.parts;
     const { from, delta, frame, broadcasts } = received;
-    const hasQueue = this.queues.has(origin) || this.queues.size < QUEUES_MAX;
-    const name = hasQueue ? origin : SHARED_QUEUE;
+    const getsOwnQueue = this.queues.has(origin) || this.queues.size < QUEUES_MAX;
+    const name = getsOwnQueue ? origin : SHARED_QUEUE;
     const jobs = this.queues.get(name) ?? [];
 
     const bytes = broadcasts.reduce((sum, { entry }) => sum + bytesOf(entry), 0);
@@ -197,9 +199,11 @@ export class EntryIntake {
   }
 
   /**
-   * Processes a job immediately. We do this for entries with this node's own origin. A new
-   * incarnation supersedes a former one shortly after the last entry has arrived, and any entries
-   * that were still queued at that point would be lost.
+   * Processes a job immediately, which we do for entries with this node's own origin.
+   *
+   * Such entries can come from a former incarnation, which is a series of writes by an earlier
+   * process of this node. Shortly after the last one has arrived, this node supersedes that
+   * incarnation with a new one. Any entries that were still queued at that point would be lost.
    */
   private processAll(job: Job, nowMs: Millis): readonly OverlayEffect[] {
     const effects: OverlayEffect[] = [];
@@ -268,16 +272,22 @@ export class EntryIntake {
 
     this.costLeft -= SIGNATURE_CHECK_COST;
     const outcome = replica.join(entry, nowMs, clock.wallMs());
+    // Only charge the origin for entries that it provably wrote. Otherwise, a peer could use up
+    // another node's budget with forgeries.
     const isAuthentic = outcome.refusal !== "forged" && outcome.refusal !== "unadmitted";
     if (isAuthentic && origin !== self) {
       this.budgets.charge(entry, outcome.refusal === "full" ? "surplus" : "stored", nowMs);
     }
 
-    if (this.isDelivered(entry, outcome)) this.changed.push(entry);
+    if (this.shouldDeliver(entry, outcome)) this.changed.push(entry);
     return this.reportOutcome(job, broadcast, outcome, nowMs);
   }
 
-  /** Forwards a new entry, records the outcome in its job, and reports any fault of the peer. */
+  /**
+   * Forwards a new entry, records the outcome in its job, and reports any fault of the peer. An
+   * entry is `fresh` if we hadn't seen it before, and `changed` if it is now the current entry for
+   * its key.
+   */
   private reportOutcome(
     job: Job,
     { entry, round }: BroadcastEntry,
@@ -298,8 +308,8 @@ export class EntryIntake {
 
     // An equivocation means that an origin has signed two entries with the same sequence number.
     const fault = refusal ?? (equivocation && isGossip ? "equivocation" : undefined);
-    // An entry from an unknown origin isn't the peer's fault. We are missing the first entry of the
-    // origin's incarnation, so we ask the peer for it.
+    // An "unadmitted" entry isn't the peer's fault. We are only missing the first entry of its
+    // incarnation, which introduces the origin, so we ask the peer for it.
     if (fault === "unadmitted" && isGossip) return antiEntropy.requestMissing(from, nowMs);
     if (fault === undefined) return fresh ? [] : this.onDuplicate(job, nowMs);
     return [{ type: "misbehaved", peer: from, fault }];
@@ -312,7 +322,10 @@ export class EntryIntake {
     return [{ type: "misbehaved", peer: from, fault: "excess" }];
   }
 
-  /** Ends a job. If a whole GOSSIP message had only duplicates, Plumtree may prune its sender. */
+  /**
+   * Ends a job. If a whole GOSSIP message had only duplicates, the broadcast tree is told, so that
+   * it can drop the redundant path through the sender.
+   */
   private finish(job: Job, nowMs: Millis): readonly OverlayEffect[] {
     const { from, delta, frame } = job;
     if (delta !== undefined) return this.finishDelta(job, delta, nowMs);
@@ -331,8 +344,9 @@ export class EntryIntake {
       return antiEntropy.onDeltaMerged(from, delta, "no-progress", nowMs);
     }
 
-    // Only recheck with neighbours. If other peers kept a node up to date this way, it would never
-    // be considered silent, and no one would probe it.
+    // After the last DELTA of a sync that changed something, compare with the peer once more, but
+    // only if it is a neighbour. If other peers kept a node up to date this way, it would never be
+    // considered silent, and no one would probe it.
     if (delta.rest === "none" && isNeighbour(from)) antiEntropy.recheck(from, nowMs);
     return antiEntropy.onDeltaMerged(from, delta, "progress", nowMs);
   }
@@ -341,7 +355,7 @@ export class EntryIntake {
    * Decides whether to report an entry to the listeners. Entries with this node's own origin are
    * reported even if they are outdated, because they reveal a former incarnation or a clone.
    */
-  private isDelivered(entry: Entry, outcome: JoinOutcome): boolean {
+  private shouldDeliver(entry: Entry, outcome: JoinOutcome): boolean {
     return outcome.changed || (outcome.fresh && entry.origin === this.parts.self);
   }
 }
@@ -388,7 +402,10 @@ class OriginBudgets {
   );
   private cleanedMs: Millis = 0;
 
-  /** Whether an entry is within budget. `status` says whether the replica knows its origin. */
+  /**
+   * Whether an entry is within budget. `status` says whether the replica knows its origin. An entry
+   * that introduces an unknown origin also uses up one token of `unknownOrigins`.
+   */
   admits({ origin, key }: Entry, status: "known" | "unknown", nowMs: Millis): boolean {
     if (status === "unknown") {
       // Only the start of an incarnation can admit an origin. Other entries are free, because the

@@ -62,18 +62,21 @@ const LEEWAY = 0.1;
 const PROBES_TO_DOUBLE = 75;
 
 /**
- * HyParView (Leitão, Pereira and Rodrigues, DSN 2007) as a state machine. It maintains these
- * invariants:
+ * HyParView (Leitão, Pereira and Rodrigues, DSN 2007) as a state machine without I/O. Each event
+ * method returns effects, such as sending a message or dialling a peer, for the caller to perform.
+ * `wake` runs three timers: pings, maintenance (which also looks for neighbours) and shuffles.
  *
- * 1. Every active peer has a connection, and one side has accepted the other's request.
- * 2. The active and passive views are disjoint and within their limits (see `Views`).
- * 3. A node with too few neighbours never stops looking for more. It retries with backoff and
- *    jitter.
+ * The class maintains these invariants:
+ * - Every active peer has a connection, and one side has accepted the other's request.
+ * - The active and passive views are disjoint and within their limits (see `Views`).
+ * - A node with too few neighbours never stops looking for more. It retries with backoff and
+ *   jitter.
  *
  * docs/internals/papers.md compares each step with the paper, and explains the differences.
  */
 export class Hyparview {
   readonly views: Views;
+  /** Holds the peers' addresses. Its `failed` and `refused` delay our next attempt at a peer. */
   readonly addressBook: AddressBook;
   readonly outbox = new Outbox();
   private readonly requests = new Map<NodeId, Request>();
@@ -117,6 +120,7 @@ export class Hyparview {
     this.addressBook.succeeded(peer.id);
     this.outbox.connectionUp(peer, nowMs);
 
+    // A node without neighbours tries to join through any peer that connects to it.
     const isExpected = this.requests.has(peer.id) || this.views.active.has(peer.id);
     if (!isExpected && this.views.active.size === 0) this.requestNeighbor(peer, "join", nowMs);
     if (this.requests.get(peer.id)?.purpose === "contact") this.joinThrough(peer, nowMs);
@@ -141,6 +145,8 @@ export class Hyparview {
     if (wasRequested && this.views.passive.has(id)) this.maintainAtMs = nowMs;
 
     this.outbox.dialFailed(id);
+    // The peer stays in the passive view only if we are short of backup peers, and the address book
+    // knows it and can therefore delay the next attempt.
     const canBackOff = this.addressBook.get(id) !== undefined;
     if (!this.views.isPassiveHalfEmpty || !canBackOff) this.views.removePassive(id);
     this.addressBook.failed(id, nowMs);
@@ -234,6 +240,7 @@ export class Hyparview {
     if (joiner.id === this.self || this.views.active.has(joiner.id)) return;
     this.addressBook.add(joiner);
     const ttl = Math.min(givenTtl, this.parameters.activeWalkLength);
+    // The node at this point of the walk keeps the new node as a backup peer.
     if (ttl === this.parameters.passiveWalkLength) this.views.addPassive(joiner);
 
     const next = this.views.randomActive(1, [from.id, joiner.id])[0];
@@ -246,6 +253,7 @@ export class Hyparview {
   private onNeighbor(peer: Peer, priority: Priority, nowMs: Millis): void {
     const eviction = priority === "high" ? "rate-limited" : "never";
     if (!this.makeRoomFor(peer.id, eviction, nowMs)) return this.refuse(peer, nowMs);
+    // If both sides asked at the same time, the neighbour counts as our own choice.
     this.accept(peer, this.requests.has(peer.id) ? "self" : "peer", nowMs);
   }
 
@@ -261,6 +269,7 @@ export class Hyparview {
     }
 
     if (this.views.active.has(peer.id)) return;
+    // A peer that was only meant to fill a free slot isn't worth evicting another neighbour.
     const eviction = request !== undefined && request.purpose !== "fill" ? "always" : "never";
     // If we no longer expect this reply or have no room, tell the peer. Otherwise, only one side
     // would have the other in its active view.
@@ -359,7 +368,8 @@ export class Hyparview {
   private fill(nowMs: Millis): void {
     const { activeMin, activeMax } = this.parameters;
     let wanted = Math.min(activeMin, activeMax) - this.views.active.size - this.requests.size;
-    // Once we have joined, the contacts that are still being dialled won't be asked.
+    // Once we have joined, the contacts that are still being dialled won't be asked to become
+    // neighbours. Their requests were subtracted above, so add them back.
     if (this.phase === "joined") wanted += this.listRequests("contact").length;
     if (wanted <= 0) return;
     const mayTry = (id: NodeId) =>

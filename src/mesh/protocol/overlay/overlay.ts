@@ -1,6 +1,10 @@
 // The entry point of the gossip layer. The overlay is the network of connections that the nodes
 // form on top of the LAN. This file combines HyParView (choosing neighbours), Plumtree
-// (broadcasting) and anti-entropy (repair) into one state machine, which `driver.ts` runs.
+// (broadcasting) and anti-entropy (repair) into one state machine. It takes events and returns
+// effects, such as messages to send, which `driver.ts` performs.
+//
+// An entry's "origin" is the node that wrote it, and its "dot" is its position among that node's
+// writes. To "deliver" entries is to report them to the rest of this node.
 
 import type { Address, NodeId } from "#base/id";
 import type { Random } from "#base/random";
@@ -20,9 +24,10 @@ export type OverlayEvent =
   | { readonly type: "connection-up"; readonly peer: Peer }
   | { readonly type: "connection-down"; readonly peer: NodeId }
   | { readonly type: "dial-failed"; readonly peer: NodeId }
+  /** Discovery has found a peer that this node could connect to. */
   | { readonly type: "hint"; readonly peer: Peer }
   | { readonly type: "message"; readonly from: NodeId; readonly message: Message }
-  /** Entries that this node wrote and has joined into its replica. */
+  /** Entries that this node wrote and has merged into its replica. */
   | { readonly type: "written"; readonly entries: readonly Entry[] }
   /** Sends a direct message to any peer. Opens a connection if there is none. */
   | { readonly type: "send-direct"; readonly peer: Peer; readonly content: Uint8Array }
@@ -48,6 +53,10 @@ export class Overlay {
   readonly membership: Hyparview;
   readonly tree: Plumtree;
   readonly scores = new PeerScores();
+  /**
+   * Queues received entries and merges them into the replica. It throttles origins that send too
+   * many.
+   */
   readonly intake: EntryIntake;
   private readonly antiEntropy: AntiEntropy;
   private nowMs: Millis = 0;

@@ -1,9 +1,14 @@
-// All tuning parameters and message size limits of the overlay. Durations are in milliseconds. The
-// comments say whether a value comes from a paper, from another implementation or from a
-// measurement.
+// All tuning parameters and message size limits of the overlay, which is the network of connections
+// between the nodes. Durations are in milliseconds. The comments say whether a value comes from a
+// paper, from a measurement, or from another implementation (Partisan, barrel_p2p, Lashup and
+// iroh-gossip).
 //
-// `hyparview.ts` explains views, walks, shuffles and probes. `plumtree.ts` explains the broadcast
-// tree and its messages IHAVE, GRAFT and PRUNE.
+// HyParView (`hyparview.ts`) gives each node a few neighbours and a list of backup peers. In a
+// "shuffle", two nodes swap some of the peers that they know.
+//
+// Plumtree (`plumtree.ts`) sends new entries along a tree of those connections, and only announces
+// them (IHAVE) on the others. GRAFT requests a missing entry and adds that connection to the tree.
+// PRUNE removes a connection from the tree.
 
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 

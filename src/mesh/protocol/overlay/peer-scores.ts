@@ -23,7 +23,7 @@ export function isMisbehaviour(fault: string): fault is Misbehaviour {
 
 /** A peer with this many points is banned. The points decrease over time. */
 const POINTS_MAX = 100;
-const POINTS_PER_SECOND = 1;
+const POINTS_FORGIVEN_PER_SECOND = 1;
 /** The length of the first ban. Each further ban within BAN_HISTORY_MS lasts twice as long. */
 const BAN_MS_MIN = 10 * SECOND_MS;
 const BAN_MS_MAX = 10 * MINUTE_MS;
@@ -34,9 +34,10 @@ const BAN_HISTORY_MS = 60 * MINUTE_MS;
  */
 const PEERS_MAX = 256;
 /**
- * The rate limit for frames on one connection, which also applies to duplicate entries. Some
- * duplicates are normal, because the tree can temporarily have cycles. The limit is 20 times the
- * load on the busiest connection during a cold start of 32 nodes.
+ * The rate limit for a peer's frames. Entries that it sends although we already have them are
+ * counted separately, with the same limit. Some duplicates are normal, because an entry can
+ * temporarily reach us by several routes. The limit is 20 times the load on the busiest connection
+ * during a cold start of 32 nodes.
  */
 const FRAMES_PER_SECOND = 1_000;
 const FRAMES_BURST = 10_000;
@@ -69,7 +70,8 @@ export class PeerScores {
   }
 
   /**
-   * Adds penalty points. Returns true if the peer is now banned and its connection must be closed.
+   * Adds penalty points. Returns true if they start a new ban, in which case the caller must close
+   * the connection. A peer that is already banned gets no points.
    */
   penalize(peer: NodeId, fault: Misbehaviour, nowMs: Millis): boolean {
     const score = this.scoreOf(peer);
@@ -101,7 +103,7 @@ export class PeerScores {
     const known = this.scores.get(peer);
     if (known !== undefined) return known;
     const score = {
-      pointsLeft: new TokenBucket(POINTS_PER_SECOND, POINTS_MAX),
+      pointsLeft: new TokenBucket(POINTS_FORGIVEN_PER_SECOND, POINTS_MAX),
       frames: new TokenBucket(FRAMES_PER_SECOND, FRAMES_BURST),
       duplicates: new TokenBucket(FRAMES_PER_SECOND, FRAMES_BURST),
       bans: 0,

@@ -18,7 +18,7 @@ import { ANNOUNCEMENTS_MAX, BROADCASTS_MAX, type OverlayParameters } from "./par
 
 /** How many recent entries a GRAFT can request. This is about one busy minute's worth. */
 const RECENT_MAX = 4_096;
-/** The maximum number of missing entries that we track. Anti-entropy fetches any others. */
+/** The most missing entries that we track. The periodic sync with peers fetches any others. */
 const MISSING_MAX = 2_048;
 /** The limit per peer, so that false announcements from one peer can't crowd out the others. */
 const MISSING_PER_PEER_MAX = 512;
@@ -65,7 +65,7 @@ export class Plumtree {
   /** The entries that the next `flush` sends to each peer. */
   private readonly pushes = new Map<NodeId, BroadcastEntry[]>();
   private readonly lazyPushes: LazyPushQueue;
-  private pruneAtMs: Millis = 0;
+  private nextPruneAllowedMs: Millis = 0;
   private lagMs: Millis = 0;
   private lagAtMs: Millis = 0;
 
@@ -153,10 +153,10 @@ export class Plumtree {
     this.duplicates.set(from, count);
 
     // Don't prune soon after the previous PRUNE, and never prune the last eager connection.
-    const early = nowMs < this.pruneAtMs || this.eager.size === 1;
+    const early = nowMs < this.nextPruneAllowedMs || this.eager.size === 1;
     if (count < this.parameters.pruneAfter || early) return [];
 
-    this.pruneAtMs = nowMs + jittered(this.random, this.parameters.pruneMs, 0.5);
+    this.nextPruneAllowedMs = nowMs + jittered(this.random, this.parameters.pruneMs, 0.5);
     this.duplicates.delete(from);
     this.makeLazy(from, nowMs);
     return [{ type: "send", to: from, message: { type: "prune" } }];
@@ -164,8 +164,8 @@ export class Plumtree {
 
   /**
    * Handles a PRUNE, which means that the peer also receives our entries by another route. If this
-   * is our last eager connection, two PRUNEs must have crossed. A node with a single connection
-   * can't be on a cycle, so we restore the connection immediately with a GRAFT.
+   * is our last eager connection, that other route must have been pruned at the same time. Obeying
+   * would cut us off from the tree, so we answer with a GRAFT instead.
    */
   onPrune(from: NodeId, nowMs: Millis): readonly OverlayEffect[] {
     if (!this.eager.has(from)) return [];
@@ -206,6 +206,7 @@ export class Plumtree {
   onGraft(from: NodeId, wanted: readonly EntryAnnouncement[], nowMs: Millis): void {
     this.makeEager(from);
     this.lazyPushes.onTreeChange(nowMs);
+    // `makeEager` ignores a node that is no longer a neighbour.
     if (!this.eager.has(from)) return;
     for (const { origin, dot, round } of wanted) {
       const key = this.recent.get(broadcastId(origin, dot));
@@ -296,7 +297,10 @@ function broadcastId(origin: NodeId, dot: Dot): string {
   return `${origin} ${dot.incarnation} ${dot.seq}`;
 }
 
-/** How many more batches use the short delay after `settleMs`, no matter how late they come. */
+/**
+ * Once `settleMs` has passed, this many more batches still use the short delay. Time alone doesn't
+ * prove that the tree is intact, because a split only shows when entries are sent.
+ */
 const TRIAL_BATCHES = 5;
 
 interface QueuedAnnouncement {
@@ -314,10 +318,9 @@ interface PeerQueue {
  * Queues the IHAVE messages for lazy peers ("lazy push" in algorithm 1 of the Plumtree paper).
  *
  * Announcements are sent in batches, and an entry is never announced back to a peer that announced
- * it. The delay between batches is short after the tree has changed, because that is when entries
- * can get lost. Once the tree is stable, the delay is long, and a batch also waits until the node
- * wakes up anyway. Time alone doesn't prove that the tree is stable, because PRUNEs may have split
- * it, and only the next few entries would reveal that.
+ * it. Entries can get lost after the tree has changed, so batches then use a short delay
+ * (`ihaveMs`). After `settleMs` and `TRIAL_BATCHES` further batches, the tree counts as stable, and
+ * they use a long delay (`ihaveSettledMs`).
  */
 class LazyPushQueue {
   private readonly queues = new Map<NodeId, PeerQueue>();
@@ -332,6 +335,8 @@ class LazyPushQueue {
     const { ihaveMs, maintenanceMs } = this.parameters;
     let atMs = Number.POSITIVE_INFINITY;
     for (const { dueMs, announcements } of this.queues.values()) {
+      // In a stable tree, a batch that isn't full needs no wake-up of its own. It can leave when
+      // the node next wakes for maintenance, which happens every `maintenanceMs`.
       const canWait = dueMs > this.settledAtMs + ihaveMs && announcements.size < ANNOUNCEMENTS_MAX;
       atMs = Math.min(atMs, canWait ? dueMs + maintenanceMs : dueMs);
     }

@@ -1,6 +1,6 @@
-// The lists of peers that HyParView works with. The active view holds the node's neighbours, the
-// passive view holds backup peers, and the address book remembers addresses and retry times for a
-// much larger number of peers.
+// The lists of peers that the HyParView membership protocol works with. The active view holds the
+// node's neighbours, which are the few peers that it stays connected to. The passive view holds
+// backup peers, and the address book remembers addresses and retry times for many more.
 
 import type { Address, NodeId } from "#base/id";
 import { jittered, pick, type Random, sample } from "#base/random";
@@ -101,10 +101,10 @@ export class Views {
     const all = [...this.active.entries()];
     const own = all.filter(([, { chosenBy }]) => chosenBy === "self");
 
-    // These neighbours aren't protected. If there are none, any neighbour can be evicted.
-    const free =
+    // If all neighbours are protected, any of them can be evicted.
+    const unprotected =
       own.length > OWN_CHOICE_MIN ? all : all.filter(([, { chosenBy }]) => chosenBy === "peer");
-    return pick(this.random, free.length > 0 ? free : all)?.[0];
+    return pick(this.random, unprotected.length > 0 ? unprotected : all)?.[0];
   }
 
   /**
@@ -196,8 +196,8 @@ export class AddressBook {
   }
 
   /**
-   * Records that a peer has no room for us. We can back off quickly, because the peer will look for
-   * a neighbour itself when it loses one.
+   * Records that a peer has no room for us. The delay before we ask again can grow steeply, because
+   * the peer will look for a neighbour itself when it loses one.
    */
   refused(id: NodeId, nowMs: Millis): void {
     const record = this.records.get(id);

@@ -24,7 +24,10 @@ const coverageSchema = v.object({
       v.check((range) => isOrdered(range)),
     ),
   ),
-  /** The incarnations with their known sequence numbers. */
+  /**
+   * The known sequence numbers of each incarnation. For example, `[7, [{ first: 1, last: 40 }]]`
+   * covers the first 40 writes of incarnation 7.
+   */
   incarnations: v.array(v.tuple([count, v.array(v.pipe(interval, v.check(isOrdered)))])),
 });
 
@@ -33,6 +36,7 @@ export function parseCoverage(text: string): v.InferOutput<typeof coverageSchema
   try {
     return v.parse(coverageSchema, JSON.parse(text));
   } catch {
+    // `NO_DOT` is the position before the first write.
     return { current: 0, floor: NO_DOT, merged: [], incarnations: [] };
   }
 }

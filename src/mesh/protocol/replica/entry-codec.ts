@@ -1,5 +1,6 @@
-// Encodes and decodes the body of an entry, which is the exact sequence of bytes that its origin
-// signs. The same bytes are sent over the network and stored on disk.
+// Encodes and decodes the body of an entry, in the Protocol Buffers format. An entry is one
+// replicated value, and its body is the exact sequence of bytes that its origin (the node that
+// wrote it) signs. The same bytes are sent over the network and stored on disk.
 
 import { attempt, ByteReader } from "#base/bytes/byte-stream";
 import { equalBytes } from "#base/bytes/bytes";
@@ -56,10 +57,10 @@ function prefixOf(key: Uint8Array): number {
   return prefix;
 }
 
-/** Declares the record field with the number `id`, which holds a node ID as its public key. */
-export function identity(id: number, table: IdentityTable): Field<NodeId, "one"> {
+/** Declares a record field that holds a node ID as its public key. */
+export function identity(fieldNumber: number, table: IdentityTable): Field<NodeId, "one"> {
   return mapped(
-    bytes(id, PUBLIC_KEY_BYTES, PUBLIC_KEY_BYTES),
+    bytes(fieldNumber, PUBLIC_KEY_BYTES, PUBLIC_KEY_BYTES),
     (node: NodeId) => table.keyOf(node),
     (key) => table.idOf(key),
   );
@@ -67,6 +68,10 @@ export function identity(id: number, table: IdentityTable): Field<NodeId, "one">
 
 type EntryContent = Omit<Entry, "body" | "signature">;
 
+/**
+ * A "dot" identifies a write. It names a series of the origin's writes (an incarnation), and a
+ * position in that series. The arguments are field numbers.
+ */
 export const dotRecord = record({ incarnation: uint(1), seq: uint(2) });
 
 /**
@@ -99,6 +104,7 @@ export function createEntryCodec(table: IdentityTable): EntryCodec {
     wallMs: uint(5),
     counter: uint(6, HLC_COUNTER_MAX),
     value: optional(bytes(7, VALUE_BYTES_MAX)),
+    // If the entry is a copy of an earlier value, this is the dot of the original write.
     written: optional(nested(8, dotRecord)),
   });
   return {

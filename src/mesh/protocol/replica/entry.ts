@@ -29,10 +29,12 @@ export interface Entry {
   readonly key: string;
   readonly dot: Dot;
   /**
-   * The dot of the write that originally created the value. This is only set in the copies that an
-   * incarnation begins with, and ensures that a copy never beats a write that replaced the value.
+   * Only set if this entry is a copy. A new incarnation, as after a restart, begins by copying the
+   * node's values under new dots. `written` keeps the original dot, so that the copy of an old
+   * value can't beat a write that has replaced it.
    */
   readonly written?: Dot | undefined;
+  /** The time of the write on a hybrid logical clock, which is the wall clock plus a counter. */
   readonly stamp: Stamp;
   /** Undefined if the origin has deleted the key. Such an entry is called a tombstone. */
   readonly value: Uint8Array | undefined;

@@ -2,6 +2,10 @@
 // restored backup, a node can't know which numbers it has already used. It therefore begins a new
 // series of writes, called an incarnation (other systems say epoch or generation), each time it
 // starts. The first entry of the series describes the incarnation.
+// - A "dot" identifies one write by its incarnation and its sequence number.
+// - An incarnation has "merged" an earlier write if it has seen that write, and has copied its
+//   value if it was still current.
+// - A "clone" is another running process with the same identity, such as a copy of the SD card.
 
 import { bytes, many, nested, optional, type RecordOf, record, text, uint } from "#base/bytes/tlv";
 import type { Dot } from "./entry.ts";
@@ -11,7 +15,10 @@ import { MERGED_RANGES_MAX, MergedWrites } from "./merged-writes.ts";
 /** The key of the first entry of each incarnation. */
 export const INCARNATION_KEY = "incarnation";
 
-/** The maximum size of a credential, which must fit into both an entry and a hello. */
+/**
+ * The maximum size of a credential, which must fit into an entry and into a connection's first
+ * message.
+ */
 export const CREDENTIAL_BYTES_MAX = 7 * 1024;
 
 const rangeRecord = record({ incarnation: uint(1), first: uint(2), last: uint(3) });
@@ -31,11 +38,14 @@ const incarnationFields = {
   credential: bytes(2, CREDENTIAL_BYTES_MAX),
   /** A random ID that is generated each time the process starts. */
   boot: text(3, 64),
-  /** The highest incarnation of another process that this process had seen, or 0. */
+  /**
+   * The highest incarnation that this process had seen from another process with its identity, or
+   * 0. A process that finds one of its own incarnations here knows that it has a clone.
+   */
   inReplyTo: uint(4),
   /** 1 if the data folder comes from another machine. Such a process yields to its clone. */
   moved: uint(5, 1),
-  /** 1 if the process knows of a clone, which is another running process with its identity. */
+  /** 1 if the process knows that it has a clone. */
   clone: optional(uint(6, 1)),
   /** The origin's earlier writes that this incarnation has merged, if there are any. */
   merged: many(nested(7, rangeRecord), MERGED_RANGES_MAX),

@@ -5,8 +5,9 @@ import { tableNameOf } from "./keys-by-table.ts";
 /** A set of entry keys to watch, such as the keys that affect the rows of a table. */
 export interface WatchedKeys {
   /**
-   * Whether a key is in the set. If this returns true for any key of a table, it must also return
-   * true for the bare name of that table.
+   * Whether a key is in the set. If this returns true for a key such as `device/heater`, it must
+   * also return true for the bare table name `device`, because that is how we find each table's
+   * listeners.
    */
   isChangedBy(key: string): boolean;
 }

@@ -1,8 +1,10 @@
 // Compact sets of writes, stored as ranges of sequence numbers. The replica uses them to record
 // which entries it has seen, and which entries a newer incarnation has merged.
 //
-// An incarnation is one numbered series of a node's writes, and it "merges" earlier writes by
-// taking over their values. A dot identifies a write by its incarnation and sequence number.
+// An incarnation is one numbered series of a node's writes, such as those between two restarts. It
+// "merges" the writes of earlier incarnations by taking over their values. A dot identifies a write
+// by its incarnation and sequence number, and dots are ordered by incarnation first. "Clones" are
+// Pis with the same identity, as after an SD card was copied.
 
 import { compareDots, type Dot, NO_DOT } from "./entry.ts";
 
@@ -13,8 +15,8 @@ export interface Interval {
 }
 
 /**
- * The maximum number of intervals. Beyond that we forget the highest ones, and anti-entropy fetches
- * their entries again.
+ * The maximum number of intervals. Beyond that we forget the highest ones, and a later sync with a
+ * peer (anti-entropy) fetches their entries again.
  */
 const INTERVALS_MAX = 64;
 
@@ -91,9 +93,10 @@ export interface WriteRange extends Interval {
 }
 
 /**
- * The maximum number of ranges, which take about 0.5 KiB. Beyond that, the lowest incarnations are
- * rounded up, so that all writes up to that point are treated as merged. Only a clone that is this
- * many restarts behind could lose writes as a result.
+ * The maximum number of ranges, which take about 0.5 KiB. Beyond that, the gaps in the oldest
+ * incarnations are filled in. For example, 1–5 and 8–9 become "everything up to 9", so 6 and 7
+ * count as merged too. Only a clone that is this many restarts behind could lose writes as a
+ * result.
  */
 export const MERGED_RANGES_MAX = 32;
 
@@ -162,8 +165,8 @@ export class MergedWrites {
    */
   lastOf(incarnation: number): number {
     if (incarnation < this.upTo.incarnation) return Number.POSITIVE_INFINITY;
-    const rounded = incarnation === this.upTo.incarnation ? this.upTo.seq : 0;
-    return Math.max(rounded, this.incarnations.get(incarnation)?.highest() ?? 0);
+    const completeSeq = incarnation === this.upTo.incarnation ? this.upTo.seq : 0;
+    return Math.max(completeSeq, this.incarnations.get(incarnation)?.highest() ?? 0);
   }
 
   highestIncarnation(): number {

@@ -64,8 +64,9 @@ export class SortedEntries {
 
   /**
    * Returns the key to evict next, or undefined if the entries are within the limits. We evict the
-   * last key in sort order, but never the first entry of the incarnation. The choice doesn't depend
-   * on the order of arrival, so all nodes keep the same rows and have equal digests.
+   * last key in sort order, except for `INCARNATION_KEY`, whose entry marks the start of the
+   * incarnation. The choice doesn't depend on the order of arrival, so all nodes keep the same
+   * entries, and find no difference when they compare their copies.
    */
   surplus(): string | undefined {
     const fits = this.entries.length <= ENTRIES_PER_ORIGIN_MAX && this.bytes <= ORIGIN_BYTES_MAX;

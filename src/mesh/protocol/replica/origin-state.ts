@@ -1,14 +1,18 @@
-// The part of the replica that holds the entries of a single origin. It decides which entry is
-// current for each key, tracks which sequence numbers have arrived, and discards an old incarnation
-// once a newer one has merged it. `../crdt/README.md` has more on these terms:
-//
-// - The origin is the node that wrote the entries. An incarnation is one series of its writes, and
-//   a dot identifies a write by its incarnation and sequence number.
-// - A new incarnation merges earlier writes by starting with a copy of each value. It is complete
-//   once all of these initial (`base`) entries have arrived.
+// The part of the replica that holds the entries of a single origin, which is the node that wrote
+// them. It decides which entry is current for each key, and tracks which entries have arrived.
+// `../crdt/README.md` has more on these terms:
+// - An incarnation is one series of the origin's writes. Every restart begins a new one.
+// - A dot identifies a write by its incarnation and sequence number.
+// - A new incarnation merges earlier writes by starting with a copy of each value. A copy has the
+//   dot of the original write in `written`. The incarnation is complete once all of these initial
+//   (`base`) entries have arrived, and we then discard the writes that it merged.
 // - A row is the latest entry for one key in one incarnation. Readers see a key's held row.
 // - A sequence number is covered if we no longer need to fetch its entry.
 // - A write has ended if another incarnation saw it and didn't keep it. Its copies are hidden.
+//
+// For example, incarnation 1 writes a key, and incarnation 2 deletes it. A backup of incarnation 1
+// is then restored, and copies the old value into incarnation 3. That write has ended, so its copy
+// is hidden, and the key stays deleted.
 
 import { compareBytes } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
@@ -48,6 +52,7 @@ const NEWER_MAX = 2;
 const RANGES_MAX = MERGED_RANGES_MAX / INCARNATIONS_MAX;
 
 interface IncarnationState {
+  /** The incarnation's first entry, once it has arrived. It says what the incarnation merges. */
   start: IncarnationStart | undefined;
   readonly covered: Intervals;
   /**
@@ -123,7 +128,8 @@ export class OriginState {
   revision = 0;
   private readonly incarnations = new Map<number, IncarnationState>();
   /** The number of the highest complete incarnation, or 0 if there is none. */
-  private current = 0;
+  private currentIncarnation = 0;
+  /** The writes that we have discarded, because an incarnation merged them or had to be dropped. */
   private merged = new MergedWrites();
   private removedRows: string[] = [];
   private bytes = 0;
@@ -149,16 +155,16 @@ export class OriginState {
 
   /** Returns the dot up to which no entry of the current incarnation is missing. */
   position(): Dot {
-    const state = this.incarnations.get(this.current);
+    const state = this.incarnations.get(this.currentIncarnation);
     if (state === undefined) return NO_DOT;
-    return { incarnation: this.current, seq: state.covered.prefix() };
+    return { incarnation: this.currentIncarnation, seq: state.covered.prefix() };
   }
 
   /** Returns the position in a newer incarnation that is still incomplete, if there is one. */
   pending(): Dot | undefined {
     const highest = Math.max(0, ...this.incarnations.keys());
     const state = this.incarnations.get(highest);
-    if (highest <= this.current || state === undefined) return undefined;
+    if (highest <= this.currentIncarnation || state === undefined) return undefined;
     return { incarnation: highest, seq: state.covered.prefix() };
   }
 
@@ -221,8 +227,8 @@ export class OriginState {
   hasRoom(key: string, valueBytes: number, quota: number): boolean {
     const held = this.held.get(key);
     const moreBytes = valueBytes - (held?.entry.value?.length ?? 0);
-    const hasPlace = held !== undefined || this.held.size < quota * ENTRIES_PER_ORIGIN_MAX;
-    return hasPlace && (moreBytes <= 0 || this.bytes + moreBytes <= quota * ORIGIN_BYTES_MAX);
+    const fitsEntryLimit = held !== undefined || this.held.size < quota * ENTRIES_PER_ORIGIN_MAX;
+    return fitsEntryLimit && (moreBytes <= 0 || this.bytes + moreBytes <= quota * ORIGIN_BYTES_MAX);
   }
 
   /** The fraction of its limits that this origin uses, from 0 to 1. */
@@ -245,6 +251,7 @@ export class OriginState {
 
     const { key, dot } = entry;
     const older = this.rowOf(key, dot.incarnation);
+    // We may be storing this very dot even though it isn't recorded as covered.
     if (older?.entry.dot.seq === dot.seq) return this.joinKnown(entry, nowMs);
     const state = this.stateOf(dot.incarnation);
     if (isBeyondCutoff(entry, state)) {
@@ -259,13 +266,13 @@ export class OriginState {
     state.highestSignedSeq = Math.max(state.highestSignedSeq, dot.seq);
     if (key === INCARNATION_KEY) state.start = decodeIncarnationStart(entry.value);
     const isRecorded = state.covered.has(dot.seq);
-    this.completeIncarnation(dot.incarnation);
+    this.completeIfReady(dot.incarnation);
 
     this.enforceLimits(dot.incarnation);
     if (isBeyondCutoff(entry, this.incarnations.get(dot.incarnation))) return "full";
     if (isNowHeld) return "changed";
-    // If we couldn't record the dot, report the entry as known. Otherwise, it would look new every
-    // time and circulate forever.
+    // `covered` only holds a limited number of ranges. If it couldn't record the dot, report the
+    // entry as known. Otherwise, it would look new every time and circulate forever.
     return isRecorded ? "outdated" : "known";
   }
 
@@ -275,7 +282,7 @@ export class OriginState {
     const state = this.stateOf(dot.incarnation);
     state.covered.add(dot.seq, dot.seq);
     state.highestSignedSeq = Math.max(state.highestSignedSeq, dot.seq);
-    this.completeIncarnation(dot.incarnation);
+    this.completeIfReady(dot.incarnation);
     return true;
   }
 
@@ -299,7 +306,7 @@ export class OriginState {
     if (state === undefined) return;
     const first = from.incarnation === to.incarnation ? from.seq + 1 : 1;
     state.covered.add(first, Math.min(to.seq, state.highestSignedSeq));
-    this.completeIncarnation(to.incarnation);
+    this.completeIfReady(to.incarnation);
   }
 
   /** Returns the names of the rows that have been removed since the last call. */
@@ -318,7 +325,7 @@ export class OriginState {
     ]);
     const { completeUpTo: floor } = this.merged;
     const merged = this.merged.ranges();
-    return JSON.stringify({ current: this.current, floor, merged, incarnations });
+    return JSON.stringify({ current: this.currentIncarnation, floor, merged, incarnations });
   }
 
   /** Restores the stored state. Without a valid coverage, the neighbours send the entries again. */
@@ -341,8 +348,8 @@ export class OriginState {
       );
     }
 
-    this.current = current;
-    for (const incarnation of [...this.incarnations.keys()]) this.completeIncarnation(incarnation);
+    this.currentIncarnation = current;
+    for (const incarnation of [...this.incarnations.keys()]) this.completeIfReady(incarnation);
   }
 
   /**
@@ -445,12 +452,12 @@ export class OriginState {
   }
 
   /** Once all `base` entries of an incarnation have arrived, removes the entries that it merged. */
-  private completeIncarnation(incarnation: number): void {
+  private completeIfReady(incarnation: number): void {
     const state = this.incarnations.get(incarnation);
     if (state?.start !== undefined && !state.isComplete) {
       state.isComplete = state.covered.prefix() >= state.start.base;
       if (state.isComplete) {
-        this.current = Math.max(this.current, incarnation);
+        this.currentIncarnation = Math.max(this.currentIncarnation, incarnation);
         state.merged = mergedBy(state.start, incarnation);
         this.removeMerged(state.merged);
       }
@@ -466,7 +473,8 @@ export class OriginState {
     for (const [incarnation, { covered }] of this.incarnations) {
       if (this.merged.includes(incarnation, covered)) this.incarnations.delete(incarnation);
     }
-    if (!this.incarnations.has(this.current)) this.current = this.highestComplete();
+    if (!this.incarnations.has(this.currentIncarnation))
+      this.currentIncarnation = this.highestComplete();
     this.reviewCopies();
   }
 

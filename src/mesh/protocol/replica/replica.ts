@@ -1,10 +1,13 @@
 // The replica is this node's in-memory copy of all data in the mesh. Every entry passes through
 // `Replica.join`, whether it was written here or received from a peer. "Join" is the CRDT term for
 // a merge. Features normally use the typed tables in `src/mesh/tables` instead of reading the
-// replica directly.
-//
-// An entry's origin is the node that wrote it, and a "retired" node has been removed from the mesh.
-// `origin-state.ts` stores each origin's entries, and explains incarnations, dots and rows.
+// replica directly. This file uses these terms:
+// - An entry's origin is the node that wrote it. `origin-state.ts` stores each origin's entries.
+// - An incarnation is one series of an origin's writes. It begins with the origin's proof of
+//   membership, followed by copies of its earlier values.
+// - A dot identifies a write by its incarnation and sequence number.
+// - A row is the latest entry for one key in one incarnation. Readers see a key's "held" row.
+// - A "retired" node has been removed from the mesh.
 
 import { concatBytes, equalBytes, utf8 } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
@@ -49,7 +52,7 @@ export interface Removal {
   keeps(admitted: NodeId): boolean;
 }
 
-/** The follow-up work that newly applied removals leave for the driver. */
+/** Newly applied removals, which the code that runs the replica collects with `takeRemovals`. */
 export interface AppliedRemovals {
   /** One entry for each removal. */
   readonly entries: readonly Entry[];
@@ -109,8 +112,8 @@ export class Replica {
   private readonly changes = new Map<NodeId, Set<string>>();
   /** For each removed node, its removals by entry key. */
   private readonly retired = new Map<NodeId, Map<string, Removal>>();
-  private dropped = new Set<NodeId>();
-  private applied: { entries: Entry[]; survivors: Map<NodeId, readonly Entry[]> } | undefined;
+  private droppedOrigins = new Set<NodeId>();
+  private newRemovals: { entries: Entry[]; survivors: Map<NodeId, readonly Entry[]> } | undefined;
   private readonly keyListeners = new KeyListeners();
   /** Tells the caches that the value of a key may have changed. */
   readonly notifyKey = (key: string) => this.keyListeners.notify(key);
@@ -141,22 +144,22 @@ export class Replica {
       return { ...KNOWN_ENTRY, refusal: "unadmitted" };
     if (!source && !this.ports.verify(entry)) return { ...KNOWN_ENTRY, refusal: "forged" };
 
-    const admitted = state ?? this.admit(entry);
-    if (admitted === undefined) return { ...KNOWN_ENTRY, refusal: "unadmitted" };
+    const originState = state ?? this.admit(entry);
+    if (originState === undefined) return { ...KNOWN_ENTRY, refusal: "unadmitted" };
     if (this.isObsolete(entry)) {
-      if (admitted.markKnown(entry)) this.markChanged(admitted, undefined);
+      if (originState.markKnown(entry)) this.markChanged(originState, undefined);
       return KNOWN_ENTRY;
     }
 
-    const placement = admitted.join(entry, nowMs);
+    const placement = originState.join(entry, nowMs);
     if (placement === "known") return KNOWN_ENTRY;
     if (placement === "full") {
-      this.markChanged(admitted, undefined);
+      this.markChanged(originState, undefined);
       return { ...KNOWN_ENTRY, refusal: "full" };
     }
 
     this.clock.observe(entry.stamp, wallMs);
-    this.markChanged(admitted, admitted.rowNameOf(entry));
+    this.markChanged(originState, originState.rowNameOf(entry));
     if (this.ports.redaction?.isCausedBy(entry.key)) this.dropObsolete(entry.key);
     this.applyRemoval(entry);
 
@@ -174,11 +177,16 @@ export class Replica {
     if (this.retired.has(entry.origin)) return true;
     const state = this.states.get(entry.origin);
     if (state === undefined || !state.knows(entry.dot) || state.lacks(entry)) return false;
+    // We have seen this dot. A different entry with the same dot is still news, because it reveals
+    // that two processes write with this origin's identity.
     const held = state.heldAt(entry.key, entry.dot);
     return held === undefined || equalBytes(held.body, entry.body);
   }
 
-  /** Marks a range of an origin as complete, because a peer says so. */
+  /**
+   * Records that a peer has no more entries of an origin between two dots, so we stop fetching
+   * them.
+   */
   cover(origin: NodeId, from: Dot, to: Dot): void {
     const state = this.states.get(origin);
     if (state === undefined) return;
@@ -217,16 +225,16 @@ export class Replica {
 
   /** Returns the removals applied since the last call, or undefined if there were none. */
   takeRemovals(): AppliedRemovals | undefined {
-    const { applied } = this;
-    this.applied = undefined;
+    const { newRemovals: applied } = this;
+    this.newRemovals = undefined;
     return applied;
   }
 
   /** Returns the origins dropped since the last call, so that the store can delete them too. */
   takeDropped(): readonly NodeId[] {
-    if (this.dropped.size === 0) return [];
-    const dropped = [...this.dropped];
-    this.dropped = new Set();
+    if (this.droppedOrigins.size === 0) return [];
+    const dropped = [...this.droppedOrigins];
+    this.droppedOrigins = new Set();
     return dropped;
   }
 
@@ -284,9 +292,10 @@ export class Replica {
   }
 
   /**
-   * Returns a hash of one origin's entries, and of which entries are hidden. The entries alone
-   * don't determine that, because only a complete incarnation hides copies, and we may need a peer
-   * to confirm that the incarnation is complete.
+   * Returns a hash of one origin's entries, and of which entries are hidden from readers. A copy of
+   * a value is hidden if another incarnation saw that value and didn't keep it. A node only knows
+   * this once it has all initial copies of that incarnation, which a peer may have to confirm. Two
+   * nodes with the same entries can therefore hide different ones.
    */
   originDigest(origin: NodeId): Uint8Array {
     const known = this.digests.get(origin);
@@ -345,10 +354,10 @@ export class Replica {
     if (known.has(entry.key)) return;
     this.retired.set(removal.node, known.set(entry.key, removal));
 
-    this.applied ??= { entries: [], survivors: new Map() };
-    this.applied.entries.push(entry);
+    this.newRemovals ??= { entries: [], survivors: new Map() };
+    this.newRemovals.entries.push(entry);
     for (const origin of [...this.states.keys()].filter((node) => !this.isMember(node))) {
-      this.applied.survivors.set(origin, this.survivorsOf(origin));
+      this.newRemovals.survivors.set(origin, this.survivorsOf(origin));
       if (origin !== this.ports.self) this.forget(origin);
     }
   }
@@ -366,7 +375,7 @@ export class Replica {
     this.digests.delete(origin);
     this.changes.delete(origin);
     this.wholeDigest = undefined;
-    this.dropped.add(origin);
+    this.droppedOrigins.add(origin);
   }
 
   /** Whether an entry holds a redacted value, which must not be stored. See `Redaction`. */

@@ -1,9 +1,17 @@
-// Computes the difference between two replicas, for anti-entropy. A node summarises what it has in
-// a version vector, which says "I have everything up to this dot" for each origin. From that
-// vector, a peer works out the deltas, which contain the entries that the node is missing.
+// Computes the difference between two replicas, so that nodes can catch up on missed writes. A node
+// summarises what it has in a version vector, with one position for each origin. From that vector,
+// a peer works out the deltas, which contain the entries that the node is missing.
+// - An origin is a node that writes entries. `OriginState.rows` holds our copies of them.
+// - An incarnation is one numbered series of an origin's writes.
+// - A dot identifies one write, by its incarnation and sequence number. `NO_DOT` precedes all
+//   others.
+// - A position is the dot up to which a node has everything. It may have later entries, after a
+//   gap.
+// - A digest is a hash of an origin's entries.
 //
-// An origin is a node that writes entries. A dot identifies one of its writes, by an incarnation (a
-// series of writes) and a sequence number. A digest is a hash of an origin's entries.
+// For example, if we are at write 9 and the peer is at 5, the delta has the range from 5 to 9. It
+// may only contain 7 and 9, if those overwrote 6 and 8. The range tells the peer that nothing is
+// missing.
 
 import { equalBytes } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
@@ -111,13 +119,13 @@ export function lacksFrom(replica: Replica, theirs: Vector): boolean {
     const state = replica.state(row.origin);
     if (state === undefined) return true;
     const order = compareDots(row.position, state.position());
-    if (order > 0 || (order === 0 && differs(replica, row))) return true;
+    if (order > 0 || (order === 0 && digestDiffers(replica, row))) return true;
     if (compareDots(row.pending, state.pending() ?? state.position()) > 0) return true;
   }
   return false;
 }
 
-function differs(replica: Replica, row: VectorRow): boolean {
+function digestDiffers(replica: Replica, row: VectorRow): boolean {
   const ours = replica.originDigest(row.origin).subarray(0, ROW_DIGEST_BYTES);
   return !equalBytes(ours, row.digest);
 }
@@ -127,14 +135,16 @@ function differs(replica: Replica, row: VectorRow): boolean {
  * that case, we send all of the origin's entries.
  */
 function differsAtSamePosition(replica: Replica, state: OriginState, row: VectorRow): boolean {
-  return compareDots(state.position(), row.position) === 0 && differs(replica, row);
+  return compareDots(state.position(), row.position) === 0 && digestDiffers(replica, row);
 }
 
 /**
- * Splits all entries of an origin into deltas. We never leave any out, because the receiver's
- * position doesn't change, so it would receive the same first part every time. Each delta carries a
- * range within one incarnation, so that a node that has lost its files can distinguish overwritten
- * entries from missing ones.
+ * Splits all entries of an origin into deltas of up to `bytesMax` bytes. They are all sent at once.
+ * The receiver's position doesn't change, so if we stopped early, it couldn't ask for the rest, and
+ * would get the same first part every time.
+ *
+ * Each delta carries a range within one incarnation, so that a node that has lost its files can
+ * distinguish overwritten entries from missing ones.
  */
 function allDeltasOf(
   state: OriginState,
@@ -176,11 +186,13 @@ function deltaOf(
   const position = state.position();
   const from = row === undefined ? NO_DOT : row.position;
   const hasPeerCaughtUp = row !== undefined && compareDots(position, from) <= 0;
+  // Even a peer that has reached our position may lack entries that we have beyond a gap. We send
+  // those with an empty range, which makes no claim about the gap.
   if (hasPeerCaughtUp && !hasEntriesAfter(state, from)) return undefined;
 
   const lacking = [...state.rows.values()]
     .map(({ entry }) => entry)
-    .filter(({ dot }) => compareDots(dot, from) > 0 && !(row && isPending(dot, row)))
+    .filter(({ dot }) => compareDots(dot, from) > 0 && !(row && peerHasAsPending(dot, row)))
     .sort(
       (left, right) =>
         rank(left, position) - rank(right, position) || compareDots(left.dot, right.dot),
@@ -227,7 +239,7 @@ function hasEntriesAfter(state: OriginState, position: Dot): boolean {
 /**
  * Whether the peer already has this write, as part of an incarnation that it is still receiving.
  */
-function isPending(dot: Dot, row: VectorRow): boolean {
+function peerHasAsPending(dot: Dot, row: VectorRow): boolean {
   return dot.incarnation === row.pending.incarnation && dot.seq <= row.pending.seq;
 }
 

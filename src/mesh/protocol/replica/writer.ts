@@ -1,9 +1,13 @@
-// Turns this node's writes into numbered, signed entries. It also begins new incarnations, which
-// rewrite the node's live keys. That is how lost writes are recovered, and how tombstones are
-// eventually garbage-collected.
+// Turns this node's writes into numbered, signed entries, and begins new incarnations.
 //
-// An incarnation is one series of writes, and a dot is a write's position in it. A tombstone
-// records a deletion. A clone is a second process that runs from a copy of this node's SD card.
+// An incarnation is one series of writes by one process, and a dot is a write's position in it.
+// Each incarnation begins with a start record, followed by copies of the node's current values. It
+// leaves out tombstones (records of deletions) where that is safe, which garbage-collects them.
+//
+// Incarnations also recover lost writes. Suppose that a node is restored from a backup, and its
+// peers send it entries that it wrote after that backup. It then begins an incarnation that merges
+// those with its own. Such entries can also come from a clone, which is a second process that runs
+// from a copy of this node's SD card.
 
 import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
@@ -63,6 +67,7 @@ interface Copy {
   readonly key: string;
   /** Undefined for a tombstone. */
   readonly value: Uint8Array | undefined;
+  /** The dot of the write that first created the value. Undefined if it counts as a new write. */
   readonly written: Dot | undefined;
 }
 
@@ -99,6 +104,8 @@ export class EntryWriter {
     const state = this.replica.state(self);
 
     // Move our clock past all earlier writes, and find the highest incarnation of another process.
+    // If that process is still running, `inReplyTo` shows it that it has a clone (see
+    // `onForeignEntry`).
     let inReplyTo = 0;
     for (const { entry } of state?.rows.values() ?? []) {
       const { stamp, dot } = entry;
@@ -117,6 +124,7 @@ export class EntryWriter {
     this.ownIncarnations.add(this.incarnation);
 
     const start = encodeIncarnationStart({
+      // The number of entries that the incarnation begins with, including this start record.
       base: copies.length + 1,
       credential,
       boot,
@@ -156,7 +164,10 @@ export class EntryWriter {
     return { origin: self, key, dot, written, stamp, value, body, signature: sign(body) };
   }
 
-  /** Joins the entry that `sign` has just made. Returns the entries to broadcast. */
+  /**
+   * Stores the entry that `sign` has just made, and begins a new incarnation if there are now too
+   * many tombstones. Returns the entries to broadcast.
+   */
   apply(entry: Entry, nowMs: Millis, wallMs: Millis): readonly Entry[] {
     this.replica.join(entry, nowMs, wallMs, "just signed");
     if (entry.value !== undefined || !this.hasTooManyDeleted()) return [entry];
@@ -199,6 +210,7 @@ export class EntryWriter {
       if (held.entry.value === undefined) {
         return needsTombstones ? [{ key, value: undefined, written }] : [];
       }
+      // Don't copy a private value, such as a secret, that has since been replaced.
       if (this.replica.isRedacted(held.entry)) return [];
       const value = this.valueOf(held, nowMs);
       return value === undefined ? [] : [{ key, value, written }];

@@ -1,4 +1,8 @@
 // Turns the changes of a request into audit events.
+//
+// The log keeps a limited number of events in each category. Large requests get the category
+// "bulk", and changes by non-administrators get "routine", so that neither can push more important
+// events out of the log.
 
 import { utf8 } from "#base/bytes/bytes";
 import type { Change } from "#base/change";
@@ -40,9 +44,11 @@ export function describeChanges(
       ({ table, key, value, before }): AuditEvent => ({
         category: isAdministrator ? categorise(context, key) : "routine",
         key: table.log === "without key" ? table.name : key,
+        // Use the timestamp of the stored write, if there is one.
         wallMs: table.winner(context.replica, key)?.wallMs ?? officeNowMs(context),
         author,
-        // An address would still identify a visitor after they have removed their phone.
+        // Only log the IP addresses of administrators. A visitor's address would still identify
+        // them after they have unregistered their phone.
         address: isAdministrator ? requester.address : undefined,
         value: serialiseValue(table, key, value),
         before: serialiseValue(table, key, before),

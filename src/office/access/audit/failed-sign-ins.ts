@@ -29,6 +29,7 @@ interface Summary {
   name: string | undefined;
   /** The time of the last attempt, as a Unix time and on the monotonic clock. */
   last: { readonly wallMs: Millis; readonly monotonicMs: Millis };
+  /** The audit event from the last save, which the next save replaces. */
   event?: StoredEvent | undefined;
 }
 

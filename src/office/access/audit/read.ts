@@ -17,16 +17,18 @@ import { listStoredEvents } from "./tables.ts";
 type ListedEvent = Omit<RecordedEvent, "category" | "holder">;
 
 /**
- * Returns the events, newest first. The changes behind the current values are included as well,
- * even if newer events have replaced theirs.
+ * Returns the events, newest first. The log only retains a limited number of events. However, each
+ * value that people edit also stores its author and time, so its last change can still be listed
+ * after its event has been dropped.
  */
 export function readAuditLog(context: NodeContext): AuditEventDocument[] {
   const { mesh, replica } = context;
   const recorded = selectRetained(listStoredEvents(replica));
   const recordedIds = new Set(recorded.map(({ key, wallMs }) => `${wallMs} ${key}`));
 
-  // Make up an event for each current value that has no recorded event. It gets the `count` 0,
-  // because only recorded events are numbered.
+  // Build an event for each current value that has no recorded one, except in tables whose keys
+  // must stay out of the log. `winners` returns the write that is in effect for each row. `count`
+  // is the sequence number of a recorded event, so these events get 0.
   const tables = mesh.tables.lwwMaps.filter(({ log }) => log !== "never" && log !== "without key");
   const unrecorded = tables.flatMap((table) =>
     table.winners(replica).flatMap(({ key: rowKey, value, by, author, wallMs }) => {
@@ -35,6 +37,8 @@ export function readAuditLog(context: NodeContext): AuditEventDocument[] {
       return { pi: by, count: 0, key, wallMs, author, value: serialiseValue(table, key, value) };
     }),
   );
+
+  // Limit these events too, to the newest ones in each category.
   const categories = groupBy(unrecorded, ({ key }) => categorise(context, key));
   const newest = [...categories.values()].flatMap(selectNewest);
 
@@ -48,6 +52,7 @@ function newestFirst(left: ListedEvent, right: ListedEvent): number {
 function documentOf(event: ListedEvent, replica: Replica): AuditEventDocument {
   const { pi, piName, key, wallMs, author, address, value, before } = event;
   const deleted = value === NO_VALUE;
+  // For a Pi that has been removed, use the name that was stored with the event.
   const formerName = replica.isRetired(pi) ? piName : undefined;
   return {
     time: instant(wallMs),
@@ -69,6 +74,7 @@ function authorOf(
   if (kind === "administrator" || kind === "token") return { kind, who: name };
   if (kind === "root" || kind === "mqtt") return { kind, who: null };
 
+  // A visitor's `name` is the MAC address of their registered phone, or otherwise their IP address.
   const owner = ownersByMac(replica).get(name);
   if (owner !== undefined) return { kind: "phone", who: owner };
   return { kind: "visitor", who: isIpAddress(name) ? name : null };

@@ -25,12 +25,18 @@ export const AUDIT_LIMITS = {
   routine: 150,
 };
 
-/** The categories of version 0.5.0. They get no new events, so an upgrade displaces nothing. */
+/**
+ * The categories of version 0.5.0. They are "closed" because they get no new events, so the events
+ * from before an upgrade aren't pushed out of the log.
+ */
 export const CLOSED_CATEGORIES = ["administrators", "others"] as const;
 type ClosedCategory = (typeof CLOSED_CATEGORIES)[number];
 export type AuditCategory = keyof typeof AUDIT_LIMITS | ClosedCategory;
 
-/** Version 0.5.0 listed this many events of authenticated authors, and as many of all others. */
+/**
+ * The limit for a closed category. As in version 0.5.0, it applies separately to the events of
+ * authenticated authors and to those of everyone else.
+ */
 export const NEWEST_MAX = 500;
 
 /** A large event counts as several: one more for every 400 characters of its old and new values. */
@@ -76,7 +82,7 @@ export function selectRetained<E extends RecordedEvent>(events: readonly E[]): E
       copiesFirst(left, right) ||
       compareTexts(left.holder, right.holder),
   );
-  // The last of several equal events wins, which is the original for as long as it exists.
+  // A map keeps the last value for each key. An original is sorted after its copies, so it wins.
   const distinct = new Map(newestFirst.map((event) => [identifyEvent(event), event]));
 
   return [...groupBy(distinct.values(), ({ category }) => category)].flatMap(([category, all]) =>
@@ -111,8 +117,9 @@ export function selectNewest<E extends Pick<RecordedEvent, "wallMs" | "pi" | "au
  * script that repeats a request every minute therefore only replaces its own events.
  */
 function shareFairly<E extends RecordedEvent>(newestFirst: readonly E[], limit: number): E[] {
-  // An event's rank is the space that its series needs up to and including that event. The newest
-  // events of the category all get the rank 0.
+  // An event's rank is the space that its series needs up to and including that event. A script's
+  // 100 small events get the ranks 1 (newest) to 100, while Ana's only event gets 1, however old it
+  // is. The newest events of the category all get the rank 0.
   const seriesSizes = new Map<string, number>();
   let total = 0;
   const ranked = newestFirst.map((event) => {

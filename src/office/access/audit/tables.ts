@@ -1,6 +1,8 @@
 // The table that stores the audit log. Each Pi has a fixed number of slots for each category of
-// event, and reuses them, so that the log's size is bounded. When a Pi is removed, other Pis copy
-// its events.
+// event, and reuses them, so that the log's size is bounded.
+//
+// When a Pi is removed, other Pis copy its events. An event's `pi` is the Pi that recorded it, and
+// its `holder` is the Pi that stores it now.
 
 import { nested, optional, record, text, uint } from "#base/bytes/tlv";
 import { groupBy } from "#base/group-by";
@@ -29,7 +31,10 @@ import {
 export const AUDIT_VALUE_BYTES_MAX = 3_072;
 export const ADDRESS_BYTES_MAX = 64;
 const PI_NAME_BYTES_MAX = 256;
-/** A category of version 0.5.0 has two groups of events: by authenticated authors and by others. */
+/**
+ * The size of a "closed" category, which dates from version 0.5.0 and gets no new events. It has
+ * two groups of up to `NEWEST_MAX` events: by authenticated authors and by others.
+ */
 const CLOSED_CATEGORY_LIMIT = 2 * NEWEST_MAX;
 /** The number of slots per category. One Pi has enough to hold the largest category alone. */
 const SLOTS = Math.max(...Object.values(AUDIT_LIMITS), CLOSED_CATEGORY_LIMIT);
@@ -38,7 +43,11 @@ const COPIES_MAX = 1_000;
 /** However long the log is, at least this many Pis copy it. */
 const COPYING_PIS_MIN = 2;
 
-/** The audit events that a Pi holds. `RecordedEvent` describes the fields. */
+/**
+ * The audit events that a Pi holds. `count` is a logical clock that puts the events of all Pis in
+ * order, and `RecordedEvent` describes the other fields. Each field's first argument is its number
+ * in the encoded record.
+ */
 export const auditTable = singleWriterTable({
   name: "audit",
   key: keyOfParts({

@@ -1,4 +1,9 @@
-// Each Pi records the requests that it receives, both in the audit log and in its system log.
+// Each Pi records the requests that it receives, both in the replicated audit log and in its system
+// log.
+//
+// An event's `count` is its sequence number. `pi` is the Pi that recorded it, and `holder` is the
+// Pi that stores it, which only differs once `pi` has been removed. The log has a limited size, so
+// a Pi stores its events in "slots", which are rows that it reuses.
 
 import { cutToBytes } from "#base/bytes/bytes";
 import { AUDIT_MESSAGE } from "#base/log";
@@ -62,7 +67,9 @@ export function recordEvents(
     if (outdated && outdated.slot !== placed[0]?.slot) auditTable.delete(context, outdated);
 
     for (const event of placed) {
-      // Durable writes have the larger quota, so they still fit when readings have filled a Pi.
+      // Durable writes go to disk at once. They also have a larger storage quota than batched ones,
+      // so important events still fit when readings have filled a Pi. The first `event` supplies
+      // the row's key, and the second its value.
       auditTable.set(context, event, event, event.category === "routine" ? "batched" : "durable");
     }
   });
@@ -91,19 +98,22 @@ export function recordAction(
 function writeToSystemLog({ log }: NodeContext, event: AuditEvent): void {
   const { key, author, address, value, before } = event;
   const { kind, name } = author;
-  // The name of a visitor with a registered phone is its MAC address, which must stay erasable.
-  const isNamed = isAuthenticated(author) || isIpAddress(name);
+  // A visitor with a registered phone is named by the phone's MAC address. We must be able to erase
+  // that address later, so it is kept out of the system log.
+  const mayLogName = isAuthenticated(author) || isIpAddress(name);
   log.write("info", AUDIT_MESSAGE, {
     key,
     kind,
-    ...(isNamed && { who: name }),
+    ...(mayLogName && { who: name }),
     ...(address && { address }),
     ...(value && { value }),
     ...(before && { before }),
   });
 }
 
-/** Returns the stored events that no longer fit into the log. */
+/**
+ * Returns the stored events that no longer fit into the log. It is cached until the log changes.
+ */
 const findSurplus = ofTables([auditTable], (replica) => {
   const stored = listStoredEvents(replica);
   const retained = new Set(selectRetained(stored));

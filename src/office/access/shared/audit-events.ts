@@ -1,6 +1,10 @@
-// Describes audit events in words. For each LWW map, a function turns a change into a phrase such
-// as "set Lab from 21 to 23 °C", to which `sentence.ts` adds the author.
-// `test/office/access/sentences.test.ts` fails if an LWW map is missing here.
+// Describes audit events in words. For each LWW map (a replicated table that any Pi can edit), a
+// function turns a change into a phrase such as "set Lab from 21 to 23 °C", to which `sentence.ts`
+// adds the author. `test/office/access/sentences.test.ts` fails if an LWW map is missing here.
+//
+// `words.say(key, values)` fills in a translated phrase, and chooses its variant by the values that
+// are known. `words.reader.device(id)` looks up a name, and returns undefined if the device is
+// gone, whereas `words.device(id)` always returns a text. The same applies to Pis.
 
 import { mappingOf } from "#base/settings/values";
 import { nameOfRoomKey, roomKey } from "#base/text/room-name";
@@ -57,6 +61,7 @@ export const AUDIT_EVENTS: Readonly<Record<string, AuditEventText>> = {
   "history-import"({ deleted, newFields, oldFields }, words) {
     const { name, digest } = deleted ? oldFields : newFields;
     if (!deleted) return words.say("history-import", { name: textOf(name) });
+    // Only uploaded files have a digest, so only they are named.
     return words.say("history-import-undone", { name: digest ? textOf(name) : undefined });
   },
 
@@ -91,7 +96,8 @@ export const AUDIT_EVENTS: Readonly<Record<string, AuditEventText>> = {
     words.say(deleted ? "calendar-removed" : "calendar", { room: words.reader.room(id) }),
 
   "device-password"({ id, deleted, before }, words) {
-    // Removing any device deletes its password too.
+    // Removing any device also deletes its password. Say nothing if it had none, or if the device
+    // is gone.
     if (deleted && (before === null || words.reader.device(id) === undefined)) return [];
     const name = deleted ? "device-password-removed" : "device-password";
     return words.say(name, { device: words.device(id) });
@@ -179,7 +185,8 @@ function action({ id, address, newFields, isAuthor }: ParsedChange, words: Wordi
 }
 
 function target({ id, part: kind, newFields, oldFields }: ParsedChange, words: Wording): string {
-  // The previous target is recorded in the new row or, after a removal, is that of the old row.
+  // For the previous target, prefer the one that the author saw (`from`), and then the one that an
+  // undo restores (`before`). If the row was deleted, use its old value.
   const removed = newFields.value === undefined ? oldFields.value : undefined;
   const from = newFields.from ?? newFields.before ?? removed;
   const amounts = words.amounts(kind, from === newFields.value ? undefined : from, newFields.value);
@@ -237,6 +244,8 @@ function hoursText(hours: unknown, words: Wording): string {
 
 function room({ id, deleted, before, newFields, oldFields }: ParsedChange, words: Wording) {
   const room = words.reader.room(id);
+  // Deleting the row only resets the room's settings. A deleted room has a row with a `deleted`
+  // field.
   if (deleted) return words.say("room-reset", { room });
 
   const from = textOf(oldFields.name) ?? nameOfRoomKey(id);
@@ -253,7 +262,8 @@ function room({ id, deleted, before, newFields, oldFields }: ParsedChange, words
   const existed = before && !oldFields.deleted;
   if (existed && phrases.length > 0) return phrases;
 
-  // A room that only had sensors gets its first row when it is renamed or moved, and isn't new.
+  // A first row doesn't prove that a room is new: one that only had sensors gets its row when it is
+  // renamed or moved. So only say "added" if nothing else was set, and the name matches the key.
   const hadNoRow = before === null || oldFields.deleted;
   const isNew = hadNoRow && phrases.length === 0 && roomKey(to) === id;
   return [words.say(isNew ? "room-added" : "room-saved", { room: to }), ...phrases];
@@ -362,6 +372,7 @@ function pi({ id, newFields, oldFields }: ParsedChange, words: Wording) {
   const to = textOf(newFields.room) && words.reader.room(String(newFields.room));
   const isMoved = to !== undefined && to !== from;
 
+  // Mention what has changed. If nothing has, repeat the saved name, or else the saved room.
   const phrases: string[] = [];
   if (name !== undefined && (name !== oldFields.name || !isMoved)) {
     const former = oldFields.name === name ? undefined : textOf(oldFields.name);
@@ -397,6 +408,7 @@ function setting(
 
   // A path looks like `presence.away_after`, `notifications.ID.to` or `rules.ID`.
   const [section, id = "", field] = path.split(".");
+  // `to` is a destination's type. Adding or deleting that field adds or removes the destination.
   if (section === "notifications" && field === "to" && (deleted || before === null)) {
     const destination = words.destination(deleted ? oldFields.value : newFields.value);
     return words.say(deleted ? "destination-removed" : "destination-added", { destination });
@@ -413,6 +425,7 @@ function setting(
     return words.say(before === null ? "unnamed-rule-added" : "unnamed-rule", { from, to });
   }
 
+  // A rule's ID is turned into words in the same way as a room's key.
   const name = nameOfRoomKey(id);
   if (isRemoved) return words.say("rule-removed", { name });
   return words.say(before === null ? "rule-added" : "rule", { name, from, to });

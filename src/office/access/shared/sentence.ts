@@ -6,6 +6,7 @@ import type { AUTHOR_KINDS } from "./authors.ts";
 import { type ChangeReader, Wording } from "./wording.ts";
 
 export interface AuthoredChange extends LoggedChange {
+  /** The kind of author, such as "administrator" or "visitor". `who` is the author's name. */
   readonly kind: (typeof AUTHOR_KINDS)[number];
   readonly who: string | null;
   /** The Pi through which the change was made. */
@@ -14,7 +15,8 @@ export interface AuthoredChange extends LoggedChange {
 
 /**
  * Returns a sentence for each change, or "" for a change that only accompanies another, such as one
- * part of a picture. The names of removed devices and Pis are looked up in the other changes.
+ * chunk of an uploaded picture. `reader` supplies the language, the units and the current names of
+ * things. The names of removed devices and Pis are looked up in the other changes.
  */
 export function changeSentences(
   changes: readonly AuthoredChange[],
@@ -37,8 +39,10 @@ export function changeSentences(
 }
 
 function buildSentence(change: AuthoredChange, words: Wording): string {
+  // A key looks like `target/lab/temperature`. Each table has a function that describes its
+  // changes.
   const [table = "", id = "", part = ""] = change.key.split("/");
-  const eventText = Object.hasOwn(AUDIT_EVENTS, table) ? AUDIT_EVENTS[table] : undefined;
+  const describeChange = Object.hasOwn(AUDIT_EVENTS, table) ? AUDIT_EVENTS[table] : undefined;
   const isAuthor = (name: string | undefined) =>
     change.kind === "administrator" && change.who === name;
   const parsed = {
@@ -51,7 +55,9 @@ function buildSentence(change: AuthoredChange, words: Wording): string {
     oldFields: Object(change.before),
   };
 
-  const phrases = eventText?.(parsed, words) ?? words.say("unknown");
+  // A change gives one or more phrases, such as "set Lab to 23 °C". `say` looks up a translated
+  // text.
+  const phrases = describeChange?.(parsed, words) ?? words.say("unknown");
   const did = words.list([phrases].flat());
   const sentence = did && words.say("sentence", { who: nameAuthor(change, words), did });
 

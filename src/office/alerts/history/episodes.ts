@@ -1,5 +1,6 @@
 // Merges the episodes that all Pis have recorded into one history. An episode is one period in
 // which an alert fired. The result depends only on replicated data, so every Pi shows the same.
+// `ofTables` caches each result until `episodeTable` changes.
 
 import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
@@ -116,9 +117,9 @@ function mergeOverlaps(rows: readonly EpisodeRow[]): ResolvedEpisode[] {
 }
 
 /**
- * Whether a row comes from an isolated Pi that the rest of the office recorded as offline at the
- * time. The history leaves such rows out, because a Pi that loses its Wi-Fi wrongly believes that
- * all other Pis have failed.
+ * Whether a row is a false alarm. A Pi that loses its Wi-Fi wrongly believes that all other Pis
+ * have failed, and records those alerts with its own ID in `isolatedPi`. Such a row is refuted if a
+ * Pi that wasn't isolated recorded that Pi as offline during the same period.
  */
 function isRefuted({ value }: EpisodeRow, byAlert: ReadonlyMap<string, readonly EpisodeRow[]>) {
   if (value.isolatedPi === undefined) return false;

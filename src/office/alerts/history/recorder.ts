@@ -1,12 +1,13 @@
-// Records when alerts start and end, so that all Pis show the same times and remember them.
-// Each period in which an alert fires is stored as an "episode", which is "open" until it ends.
+// Records when alerts start and end, so that all Pis show the same times and remember them. Each
+// period in which an alert fires is stored as an "episode", which is "open" until it ends. A Pi has
+// a fixed number of rows for episodes, whose keys are called "slots".
 //
 // Every Pi finds the alerts for itself, but one record is enough. The online Pi with the lowest ID
 // writes it at once, and the others only step in if no record arrives. The Pi that opened an
-// episode also ends it, unless that Pi has gone offline. An alert that another alert has caused
-// gets no episode, and shares the start time of its cause.
+// episode also ends it, unless that Pi has gone offline.
 //
-// An alert that nothing else has caused is "independent", and has its own ID as its `cause`.
+// Only an "independent" alert, which has its own ID as its `cause`, gets an episode. An alert that
+// another alert has caused shares the start time of its cause.
 
 import { cutToBytes, utf8 } from "#base/bytes/bytes";
 import { isOfType } from "#base/problems/fault";
@@ -66,8 +67,9 @@ export class AlertRecorder {
   }
 
   /**
-   * Saves this Pi's data to disk whenever a critical alert starts. A leak can trip the fuses, and
-   * the first Pi to return must not send an all-clear.
+   * Saves this Pi's data to disk whenever a critical alert starts. A leak can cut the power to all
+   * Pis. The first Pi to restart must still know the alert, or it would announce that the leak is
+   * over.
    */
   start(): void {
     const { mesh, clock } = this.context;
@@ -128,12 +130,13 @@ export class AlertRecorder {
     for (const { alert, row } of this.listOwnOpenRows()) {
       if (scope === "rules" && !isOfType(alert, "rule")) continue;
 
+      // If an alert's severity has changed, its old episode no longer counts as firing.
       const isFiring = severities.get(alert.id) === row.value.severity;
       if (isFiring || !this.isOver(alert)) this.overSince.delete(row.value);
       else this.endIfDue(alert, row);
     }
 
-    this.prune();
+    this.deleteUnusedRows();
     this.openIfDue(this.listUnrecorded().filter(({ alert }) => severities.has(alert.id)));
   }
 
@@ -190,6 +193,8 @@ export class AlertRecorder {
   private describe({ alert, startMs }: SeenAlert): EpisodeRecord {
     const { replica, self, use } = this.context;
     const { id, severity, subject, room } = alert;
+    // A Pi that reaches at most half of the office may only see a problem elsewhere because it is
+    // cut off itself. The episode records that doubt in `isolatedPi`.
     const isFirstHand = isOfType(alert, "rule") || subject.id === self;
     const mayBeDueToIsolation = !isFirstHand && use(nodesFeature).isInSmallerPart();
 
@@ -228,8 +233,9 @@ export class AlertRecorder {
   }
 
   /** Deletes this Pi's rows that no longer appear in the history. */
-  private prune(): void {
+  private deleteUnusedRows(): void {
     const { replica, self } = this.context;
+    // `openEpisodes` is cached, so getting the same object means that nothing has changed.
     const open = openEpisodes(replica);
     if (open === this.episodesAtLastPrune) return;
 
@@ -243,7 +249,8 @@ export class AlertRecorder {
     const unendedIdentities = new Set(unended.map(identify));
 
     for (const row of own) {
-      // Deleting the end of an offline Pi's episode would open that episode again.
+      // This row may be the copy that ends an offline Pi's episode (see `endIfDue`). That Pi's own
+      // row is still open, so deleting the copy would open the episode again.
       const endsAnother = row.value.endMs !== undefined && unendedIdentities.has(identify(row));
       if (!shownKeys.has(row.key) && !endsAnother) episodeTable.delete(this.context, row.key);
     }

@@ -124,10 +124,12 @@ export function evaluate(
     measureBreach(rule, readings, before, circumstances) ??
     recallContact(rule, readings, before, circumstances);
   if (measured) return { ...measured, state: findState(rule, measured.sinceMs, circumstances) };
-  if (before === undefined || !isUnknown(rule, readings, before, circumstances)) return undefined;
+  if (before === undefined || !isHiddenBySilentSensor(rule, readings, before, circumstances))
+    return undefined;
 
-  // From here on, the sensor has stopped reporting during a breach. A suggestion such as "Open a
-  // window" is withdrawn, because it is only useful while it is known to be true.
+  // From here on, the sensor has stopped reporting during a breach. A suggestion (severity "info"),
+  // such as "Open a window", is withdrawn, because it is only useful while it is known to be true.
+  // A suppressed breach stays suppressed.
   if (rule.severity === "info" || before.state === "suppressed") {
     if (before.state === "pending") return undefined;
     return { ...before, state: "suppressed", isStale: true };
@@ -179,29 +181,33 @@ function recallContact(
   if (last === undefined) return undefined;
 
   const { sensorKey, value } = last;
+  // The stale reading may be one that this Pi saved before a restart. Starting the breach in the
+  // future keeps it pending until a newer reading has had time to arrive.
   const sinceMs = before?.sinceMs ?? nowMs + CATCH_UP_MS;
   return { sinceMs, value: Number(value), sensorKey, sensorCount: 1, isStale: true };
 }
 
 /** Whether a breach only seems to be over because a sensor has stopped reporting. */
-function isUnknown(
+function isHiddenBySilentSensor(
   rule: AlertingRule,
   readings: readonly ReadingView[],
   before: Breach,
   { targets, isAwaited }: Circumstances,
 ): boolean {
-  // Someone may have corrected the rule's limit since the last reading.
+  // The breach is really over if someone has changed the limit so that it allows the last value.
   const last = { kind: rule.kind, value: before.value, ageMs: 0, stale: false };
   if (!updateStanding(rule, { readings: [last], targets }, { lastedMs: 0, state: "active" }))
     return false;
 
   if (isAwaited(before.sensorKey)) return true;
+  // The sensor has been removed or moved, or the rule no longer watches it.
   if (readings.length === 0) return false;
   // Only an alert that has fired needs a fresh reading to show that a contact is closed.
   if (rule.kind === "contact" && before.state === "pending") return false;
   if (readings.every(({ stale }) => stale)) return true;
 
-  // A room's value drops when its hottest sensor fails, although nothing has cooled down.
+  // Some sensors still report. But the room's value drops when its hottest sensor fails, although
+  // nothing has cooled down. So look for one that failed during the breach while beyond the limit.
   const failed = readings.filter(({ staleSinceMs = -Infinity }) => staleSinceMs > before.sinceMs);
   return rule.severity !== "info" && failed.some(({ value }) => exceeds(rule, value, targets));
 }

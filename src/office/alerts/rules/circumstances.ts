@@ -1,4 +1,5 @@
-// Collects what a rule needs to know about a room, other than its readings.
+// Collects what an alert rule needs to know about a room other than its readings, such as the
+// room's target, its occupancy and the time. `breach.ts` uses these facts to evaluate the rule.
 
 import type { FeatureContext } from "#feature/feature";
 import { isInTime, isWanted, needsTime, type RoomFacts, ruleTime } from "../../control/rules.ts";
@@ -21,6 +22,7 @@ export function findCircumstances(
   return {
     nowMs: context.clock.monotonicMs(),
     targets: findTargets(context, rule, room),
+    // This isn't an alert rule. It says how the room's sensors are combined into one value.
     roomRule: context.use(roomsFeature).ruleOf(room, rule.kind),
     meetsConditions: () => meetsConditions(context, rule, room),
     isAwaited: (sensorKey) => isAwaited(context, rule, room, sensorKey),
@@ -37,7 +39,10 @@ export function findTargets({ use }: FeatureContext, rule: AlertingRule, room: s
   return target ? [target] : NO_TARGETS;
 }
 
-/** Works like `watches`, but takes the facts about the sensor from its device's settings. */
+/**
+ * Whether a rule uses a sensor's readings. The facts about the sensor come from its device's
+ * settings, so this also works for a sensor that has no reading.
+ */
 export function watchesSensor({ replica }: FeatureContext, rule: AlertingRule, sensorKey: string) {
   const { kind } = rule;
   const device = officeDevices(replica).get(deviceOfSensor(sensorKey));
@@ -55,11 +60,14 @@ function meetsConditions({ use }: FeatureContext, rule: AlertingRule, room: stri
   const time = needsTime(rule) && ruleTime(thermostats.weekOf(room), thermostats.nowMs());
   if (time && !isInTime(rule, time)) return false;
 
-  // This is the only step that computes a room, so it comes last.
+  // Computing a room's state takes time, so only do it if the rule needs it.
   const view = (rule.while ?? rule.needs) && use(roomsFeature).get(room);
   if (view && rule.needs && !needsCooling(thermostats, view)) return false;
 
+  // `isWanted` checks the `while` condition, and returns undefined if the occupancy is unknown.
   const meetsOccupancy = view ? isWanted(rule, view) : true;
+  // An unknown time only makes the result unknown if the rule is limited to certain hours or days,
+  // and would otherwise apply.
   const lacksTime = time === undefined && (rule.hours ?? rule.days) !== undefined;
   return meetsOccupancy && lacksTime ? undefined : meetsOccupancy;
 }

@@ -1,4 +1,5 @@
-// Converts between a breach of a rule and the alert that it raises.
+// Converts between a breach, which is a period in which a value is beyond a rule's limits, and the
+// alert that it raises. An alert's `figures` are the values from which its message is written.
 
 import { type Problem, problemId, problemOf } from "#base/problems/problem";
 import type { FeatureContext } from "#feature/feature";
@@ -7,7 +8,10 @@ import { deviceOfSensor } from "../../devices/shared/device-id.ts";
 import { roomsFeature } from "../../rooms/feature.ts";
 import { type AlertingRule, type Breach, nameAlert } from "./breach.ts";
 
-/** Returns an ID such as `room/lab/rule/frost:climate`. `name` comes from `nameAlert`. */
+/**
+ * Returns an ID such as `room/lab/rule/frost:climate`. `name` comes from `nameAlert`. It is the
+ * rule's ID ("frost"), plus the sensor's key ("climate") if sensors are checked separately.
+ */
 export function ruleAlertId(room: string, name: string): string {
   return problemId({ type: "rule", figures: { rule: name } }, { kind: "room", id: room, name: "" });
 }

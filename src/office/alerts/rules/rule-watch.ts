@@ -1,11 +1,14 @@
 // Evaluates the office's rules on every Pi, whether or not anyone has a dashboard open.
 //
-// A room's value can only be beyond a limit if the value of one of its sensors is. So each arriving
-// reading is merely compared with the limits, and only the rooms that fail this comparison are
-// evaluated. In an office where all is well, there are no such rooms.
+// A room's value can only be beyond a limit if the value of one of its sensors is. So the work has
+// two steps, and an office in which all is well only needs the first:
+// - Each arriving reading is merely compared with the limits. If it is beyond one, or its room
+//   already was, the room is marked as outdated. A timer then calls `onCrossing`.
+// - The outdated rooms are fully evaluated at the next call of `list`.
 //
-// A "breach" is a period in which a value is beyond a rule's limits (see `breach.ts`). An "episode"
-// is the record of its alert in the replicated history.
+// A "breach" is a period in which a value is beyond a rule's limits (see `breach.ts`). It is
+// "pending" until it has lasted for the rule's `forMs`, and then "firing". An "episode" is the
+// record of its alert in the replicated history.
 
 import { groupBy } from "#base/group-by";
 import { isOfType } from "#base/problems/fault";
@@ -54,7 +57,7 @@ interface WatchedRoom {
   readonly breaches: Map<string, TrackedBreach>;
 }
 
-/** The alerts of rules that any Pi has recorded as open, by room. */
+/** Returns the rule alerts that any Pi has recorded as open, by room. The result is cached. */
 const recordedAlerts = ofTables([episodeTable], (replica) => {
   const alerts = [...openEpisodes(replica).values()].map(({ alert }) => alert);
   return groupBy(
@@ -148,12 +151,14 @@ export class RuleWatch {
   private compareWith(rule: AlertingRule, room: string, { value, sensor }: StoredReading): void {
     const { context } = this;
     const wasBeyond = this.watched.get(room)?.rules.has(rule) === true;
-    // A room's count is the sum over all its doors, so no single reading reveals it.
+    // A room's count of people is the sum over all its doors. No single reading shows whether the
+    // sum is beyond the limit, so we assume that it is.
     const isBeyond =
       rule.kind === "count" || exceeds(rule, value, findTargets(context, rule, room));
     if (!(wasBeyond || isBeyond) || !watchesSensor(context, rule, sensor)) return;
 
     this.outdated.add(room);
+    // If an `info` rule merely stays exceeded, the room can wait for the next regular evaluation.
     if (wasBeyond !== isBeyond || rule.severity !== "info") {
       this.wakeAt(context.clock.monotonicMs() + BATCH_MS);
     }
@@ -210,7 +215,8 @@ export class RuleWatch {
     for (const room of this.outdated) {
       const next: WatchedRoom = { rules: new Set(), breaches: new Map() };
       for (const rule of this.rules) {
-        if (appliesInRoom(rule, room)) this.apply(rule, room, readings.get(room) ?? [], next);
+        if (appliesInRoom(rule, room))
+          this.evaluateRule(rule, room, readings.get(room) ?? [], next);
       }
 
       if (next.rules.size > 0) this.watched.set(room, next);
@@ -222,13 +228,15 @@ export class RuleWatch {
   }
 
   /** Evaluates one rule in one room, and adds the results to `next`. */
-  private apply(
+  private evaluateRule(
     rule: AlertingRule,
     room: string,
     readings: readonly ReadingView[],
     next: WatchedRoom,
   ): void {
     const { context } = this;
+    // A rule raises one alert for the room, or one for each sensor. These are each alert's
+    // readings.
     const groups = groupByAlert(rule, readings);
     const earlier = this.findEarlierBreaches(rule, room);
     const targets = findTargets(context, rule, room);
@@ -262,7 +270,8 @@ export class RuleWatch {
       const { breach, wasRecorded } = tracked;
       if (tracked.rule.id !== rule.id || tracked.rule.kind !== rule.kind) continue;
 
-      // Another Pi has seen a recovery that this Pi missed, for example during a partition.
+      // Forget a firing breach if its episode has been closed and we have no current value. Another
+      // Pi has then seen a recovery that this Pi missed, for example during a partition.
       const isResolved = wasRecorded && !openEpisodes(replica).has(id);
       if (isResolved && breach.state === "firing" && breach.isStale) continue;
 

@@ -1,2 +1,2 @@
-/** The longest note that a silence can have, in characters. */
+/** The longest note that someone can add when they silence an alert, in characters. */
 export const NOTE_LENGTH_MAX = 200;

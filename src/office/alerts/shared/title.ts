@@ -12,8 +12,10 @@ export function problemTitle(
   { type, subject, text, figures }: Pick<Problem, "type" | "subject" | "text" | "figures">,
   language: LanguageCode,
 ): string {
+  // A newer Pi can report a type that has no title here, so use that Pi's own text.
   if (!isProblemType(type)) return `${subject.name}: ${text}`;
 
+  // A rule's title uses its message, such as "Open a window". Other titles ignore `say`.
   const say = type === "rule" && withoutFullStop(messageIn(language, String(figures.say)));
   return textsIn(language, "problem-titles")(type, { name: subject.name, say });
 }

@@ -103,6 +103,7 @@ function proposeThermostatChange(
   const slots = { slug: phrasing.roomInCommand(room), mode };
   const text = phrasing.text("modeHow", slots);
 
+  // A thermostat that is off would start in eco if the room needn't be comfortable at the moment.
   const wouldSaveEnergy =
     preset === "eco" || reason === "standby" || (reason === "off" && !view.comfortIn(room).applies);
   if (state === "on" && wouldSaveEnergy) {
@@ -133,7 +134,8 @@ function alreadyOnLine(
   const slots = { room: phrasing.room(room), value: phrasing.value("temperature", target) };
   const text = phrasing.withNextChange(phrasing.text(ALREADY_IN_MODE[job].on, slots), next);
 
-  // A new target won't help while a window is open, or while the devices ignore the thermostat.
+  // A new target won't help without a setpoint, as while a window is open, or during a manual
+  // override. We also only offer a target that anyone is allowed to set.
   const value = suggestTarget(thermostat, job, phrasing.isFahrenheit ? "F" : "C");
   const isAllowedForVisitors = isVisitorTarget("temperature", value);
   if (setpoint === null || override !== undefined || !isAllowedForVisitors) return { text };

@@ -1,5 +1,8 @@
-// Describes alerts and offline Pis, for use in other answers. A "danger" is a warning or a critical
-// alert that one of the office's rules has raised.
+// Writes the lines about alerts and offline Pis in answers to questions such as "is everything
+// working". `view` is the office's state, and `phrasing` writes texts in the asker's language.
+//
+// A "danger" is a warning or a critical alert that one of the office's rules has raised, such as
+// frost.
 
 import { textsIn } from "#base/language/translate";
 import { isOfType } from "#base/problems/fault";
@@ -14,8 +17,8 @@ export function findDangers({ problems }: AskView): readonly Problem[] {
 }
 
 /**
- * Whether a room has a danger. This is possible even while its values are comfortable, because they
- * are the medians of its sensors.
+ * Whether a room has a danger. A room's values are the medians of its sensors, so they can look
+ * comfortable while a single sensor has triggered a rule.
  */
 export function isInDanger(view: AskView, room: string): boolean {
   return findDangers(view).some((alert) => alert.room === room);
@@ -29,6 +32,7 @@ export function offlineLine(
   return { text, ageMs, sources: [id] };
 }
 
+/** Returns a line for each problem. A long list is cut short, and says how many more there are. */
 export function problemLines(
   view: AskView,
   phrasing: Phrasing,
@@ -58,6 +62,8 @@ function problemLine(view: AskView, phrasing: Phrasing, problem: Problem): Answe
     return { ...offline, text: `${offline.text} ${remedy}` };
   }
 
+  // Despite its name, the template's `node` placeholder takes any subject: a device, a room or a
+  // Pi.
   const node =
     subject.kind === "device" ? `${subject.name} (${phrasing.room(room)})` : subject.name;
   return { text: phrasing.text("nodeProblem", { node, detail }), sources: pi ? [pi.id] : [] };

@@ -38,7 +38,10 @@ export function matchesCondition(
   return condition === "fine" && isHarmlesslyLow;
 }
 
-/** Whether an uncomfortable value is ignored because its room is unused outside working hours. */
+/**
+ * Whether a value is outside the comfort range at a time when that range doesn't apply, because the
+ * room is unused outside working hours. A room that is in danger is always rated.
+ */
 export function isUnrated(view: AskView, { room, kind, value }: RoomValue): boolean {
   if (isInDanger(view, room)) return false;
 

@@ -3,13 +3,17 @@
 import { type Answering, firstLines, type Lines } from "./phrasing.ts";
 import { roomsOf } from "./readings.ts";
 
-/** Gives the total energy measured in a period, and then lists the rooms, highest use first. */
+/**
+ * Gives the total energy measured in a period, and then lists the rooms that used the most. `view`
+ * provides the office's data, and `phrasing` writes the texts in the right language.
+ */
 export const answerEnergy: Answering<"energy", Promise<Lines>> = async (
   view,
   phrasing,
   { where, span },
 ) => {
   const rooms = roomsOf(view, where);
+  // The report has one row per room. It has none if it isn't ready in time, or the span is too old.
   const rows = await view.report([span.fromMs, span.toMs]);
   if (rows.length === 0) return [{ text: phrasing.noData("energyNotReady") }];
 
@@ -21,10 +25,10 @@ export const answerEnergy: Answering<"energy", Promise<Lines>> = async (
   if (measured.length === 0) return [{ text: phrasing.noData("energyNone") }];
 
   const total = measured.reduce((sum, { kwh }) => sum + kwh, 0);
-  const slots = { when: phrasing.during(span), value: phrasing.quantity(total, "kWh") };
+  const placeholders = { when: phrasing.during(span), value: phrasing.quantity(total, "kWh") };
   const lines = measured.map(({ room, kwh }) => {
     const value = phrasing.quantity(kwh, "kWh");
     return { text: phrasing.text("reading", { room: phrasing.room(room), value }) };
   });
-  return [{ text: phrasing.text("energy", slots) }, ...firstLines(phrasing, lines)];
+  return [{ text: phrasing.text("energy", placeholders) }, ...firstLines(phrasing, lines)];
 };

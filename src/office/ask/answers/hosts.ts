@@ -1,5 +1,8 @@
 // Answers questions about hosts on the network and about subnets. In this file, a "device" is a
 // host, such as a phone or a printer, because that is what people call them in their questions.
+//
+// Two privacy rules apply. The "public" audience is told nothing about hosts, because they reveal
+// who is in. `hidesDevices` means that the office doesn't record unregistered hosts at all.
 
 import { splitAddress } from "#base/id";
 import { wordsOf } from "#base/text/words";
@@ -46,6 +49,7 @@ export const answerDevices: Answering<"devices"> = (
     const lines = nodes.map((node) => nodeLine(phrasing, node));
     return firstLines(phrasing, lines);
   };
+  // A question that names rooms, but no person or host, is about the Pis in those rooms.
   if ((where.scope === "rooms" || every === "node") && people.length === 0 && name === "") {
     return nodeLines(view.nodes.filter(({ room }) => isWithin(where, room)));
   }
@@ -124,6 +128,8 @@ export const answerNewHosts: Answering<"new-hosts"> = (view, phrasing) => {
     const when = phrasing.at(Date.parse(host.first_seen));
     return { ...line, text: `${line.text} ${phrasing.text("seenFirst", { when })}` };
   };
+  // `new` is missing during the learning period after a subnet's first scan, when every host would
+  // seem new.
   if (hosts.every((host) => host.new === undefined)) {
     return [
       { text: phrasing.text("devicesLearning") },

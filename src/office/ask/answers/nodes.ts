@@ -14,6 +14,7 @@ export const answerNodes: Answering<"nodes"> = (view, phrasing, { where, kind, a
 
   const askedRooms = roomsOf(view, where);
   const hasReadings = view.rooms.some(({ room }) => askedRooms.includes(room));
+  // If someone asks "does the light sensor work?" and these rooms have none, say so.
   if (kind && hasReadings && !askedRooms.some((room) => readingOf(view, room, kind))) {
     return [noSensor(view, phrasing, where.scope === "rooms" ? askedRooms : [], kind)];
   }
@@ -37,14 +38,14 @@ export const answerNodes: Answering<"nodes"> = (view, phrasing, { where, kind, a
   if (online.length === 0) return [...troubles, ...suggestions];
 
   // Say how many Pis and sensors work.
-  const slots = { count: String(online.length), node: online[0]?.name ?? "" };
+  const placeholders = { count: String(online.length), node: online[0]?.name ?? "" };
   const sentenceForSeveral = online.length < nodes.length ? "nodesOthers" : "nodesOnline";
   const readings = view.rooms.flatMap((roomView) =>
     isWithin(where, roomView.room) ? roomView.readings : [],
   );
   const workingSensors = new Set(readings.flatMap(({ stale, sensor }) => (stale ? [] : sensor)));
   const goodNews = [
-    phrasing.text(online.length === 1 ? "nodeFine" : sentenceForSeveral, slots),
+    phrasing.text(online.length === 1 ? "nodeFine" : sentenceForSeveral, placeholders),
     ...(workingSensors.size === 0
       ? []
       : [phrasing.text("sensorsFine", { count: String(workingSensors.size) })]),

@@ -80,8 +80,8 @@ async function readUntilMotion(
   span: TimeSpan,
 ): Promise<readonly RoomPast[]> {
   const histories: RoomPast[] = [];
-  // Someone may lock up after hearing that there was no motion, so that answer must cover all
-  // rooms.
+  // While no motion has been found, keep reading. Someone may lock up the office after hearing that
+  // there was none, so that answer must cover all rooms.
   while (
     histories.length < rooms.length &&
     !histories.some(({ points }) => points.some(isMotion))
@@ -102,6 +102,7 @@ async function visitedRooms(
 ): Promise<readonly string[]> {
   const motionIn = ({ points }: RoomPast) =>
     isAboutFirst ? points.find(isMotion) : points.findLast(isMotion);
+  // Read the hour of that motion again in finer steps, to find its exact time.
   const exact = await Promise.all(
     histories.map((past) => {
       const atMs = motionIn(past)?.atMs;
@@ -173,6 +174,7 @@ function timeInStateMs(
     return start && view.wallMs - start.atMs;
   }
 
+  // `quietMs` is the time since someone last moved or passed a door, or Infinity if that's unknown.
   if (Number.isFinite(quietMs(occupancy))) return quietMs(occupancy);
 
   // After a restart, only the history has the last motion.

@@ -2,7 +2,8 @@
 // has it been noisy?".
 //
 // A question's `side` is "above" if it asks about high values, and "below" for low ones. Its `form`
-// says whether it asks for the range of the values or for their mean.
+// says whether it asks for the range of the values or for their mean. `limit` is a number that it
+// names, as in "above 25 degrees". `span.isMoment` is true for a single time, such as "at 3 pm".
 
 import { DAY_MS, HOUR_MS, type Millis } from "#base/time/time";
 import type { ChartPoint } from "../../history/charts.ts";
@@ -32,8 +33,9 @@ import { freshReadings, readingOf, roomReadingLine, sortByValue, unratedLine } f
 const LATE_SHARE = 0.1;
 
 /**
- * The report's fields that answer questions such as "was it too warm?". We use the report because
- * it applies the limits and working hours that were in effect at the time.
+ * The fields of the office's report that count a room's uncomfortable hours. They answer questions
+ * such as "was it too warm?", because the report applies the limits and working hours that were in
+ * effect at the time.
  */
 const REPORT_FIELDS: Readonly<Record<string, "too_warm_h" | "too_cold_h" | "bad_air_h">> = {
   "temperature above": "too_warm_h",
@@ -145,14 +147,17 @@ async function decideYesOrNo(
   rooms: readonly string[],
   { room, value, side }: Peak,
 ): Promise<SentenceName | undefined> {
-  const figure = REPORT_FIELDS[`${kind} ${side}`];
-  if (limit !== undefined || figure === undefined) {
+  const reportField = REPORT_FIELDS[`${kind} ${side}`];
+  if (limit !== undefined || reportField === undefined) {
     return matchesCondition(view, { room, kind, value }, side, limit) ? "yes" : "no";
   }
 
   const rows = await view.report([span.fromMs, span.toMs]);
-  const hours = rows.filter((row) => rooms.includes(row.room)).flatMap((row) => row[figure] ?? []);
+  const hours = rows
+    .filter((row) => rooms.includes(row.room))
+    .flatMap((row) => row[reportField] ?? []);
   if (hours.length === 0) return undefined;
+  // "notWhileRated" says: not during working hours, and not while the room was in use.
   return hours.some((roomHours) => roomHours > 0) ? "yes" : "notWhileRated";
 }
 
@@ -264,6 +269,7 @@ function sinceLine(
 ): AnswerLine {
   const reading = readingOf(view, room, kind);
   if (reading === undefined || reading.stale) return roomReadingLine(view, phrasing, room, kind);
+  // Comfort isn't rated while a room is unused outside working hours.
   if (limit === undefined && isUnrated(view, reading)) return unratedLine(phrasing, [reading]);
 
   const quality = qualityText(phrasing, kind, side, limit);

@@ -1,4 +1,8 @@
 // Answers questions about registered people, such as "where is Ana?" and "who is away?".
+//
+// A person's `isIn` is null if no Pi is able to see them. `sinceWallMs` is when they arrived or, if
+// they are away, when they were last seen. It is undefined if they were never seen, or if the asker
+// isn't allowed to know.
 
 import { isGroupMac } from "#base/mac";
 import { wordsOf } from "#base/text/words";
@@ -7,8 +11,12 @@ import type { AskedPerson, AskView } from "../view.ts";
 import type { Answering, AnswerLine, Lines, Phrasing } from "./phrasing.ts";
 import { explainMissingNames, peopleLine, unknownLines, whyUnknown } from "./presence.ts";
 
-/** Says whether people are in, where and since when. */
+/**
+ * Says whether people are in, where and since when. `isInRoom` means that the question asks for a
+ * place, as in "where is Ana?", rather than "is Ana in?".
+ */
 export const answerWhere: Answering<"where"> = (view, phrasing, { people, isInRoom }) => {
+  // The names may be hidden from the asker, or nobody may have registered yet.
   const whyNoNames = explainMissingNames(view, phrasing);
   if (whyNoNames !== undefined) return [whyNoNames];
 
@@ -65,7 +73,10 @@ function awayText(phrasing: Phrasing, { person, sinceWallMs }: AskedPerson): str
   return phrasing.text("personAway", { person, when: phrasing.at(sinceWallMs) });
 }
 
-/** Explains how to register a phone or laptop. It doesn't register anything itself. */
+/**
+ * Answers someone who says "I am", followed by a MAC address, by explaining how to register that
+ * device. A group address (multicast or broadcast) can't belong to a device.
+ */
 export const answerIam: Answering<"iam"> = (_view, phrasing, { mac }) => {
   return [{ text: phrasing.text(isGroupMac(mac) ? "iamNoDevice" : "iamHow", { mac }) }];
 };
@@ -110,11 +121,11 @@ export function answerArrivals(view: AskView, phrasing: Phrasing): Lines {
   const midnightMs = localMs(view, 0, 0);
   const inside = view.people.filter(({ isIn }) => isIn).sort(earliestFirst);
   const away = view.people.filter(({ isIn }) => isIn === false);
-  const gone = away.filter(({ sinceWallMs = 0 }) => sinceWallMs >= midnightMs);
+  const leftToday = away.filter(({ sinceWallMs = 0 }) => sinceWallMs >= midnightMs);
 
   const lines: AnswerLine[] = [];
   if (inside.length > 0) lines.push(lineWithTimes(phrasing, "arrivals", inside));
-  if (gone.length > 0) lines.push(lineWithTimes(phrasing, "goneToday", gone));
+  if (leftToday.length > 0) lines.push(lineWithTimes(phrasing, "goneToday", leftToday));
   if (away.some(({ sinceWallMs }) => sinceWallMs === undefined)) {
     lines.push({ text: phrasing.text("departuresHidden") });
   }

@@ -72,7 +72,10 @@ export type Answering<Type extends Intent["type"], Result = Lines> = (
 
 /** Writes answers in one language, with the names of an office's rooms and the asker's unit. */
 export class Phrasing {
-  /** Whether a sentence so far has left something out, so that the answer needs a link. */
+  /**
+   * Whether a sentence so far has left something out, so that the answer needs a link to the
+   * dashboard. `text` sets this.
+   */
   hasOmissions = false;
   readonly isFahrenheit: boolean;
   private readonly t: TFunction<"answers">;
@@ -123,8 +126,9 @@ export class Phrasing {
   }
 
   /**
-   * Returns how to refer to a room in a command. This is its key, unless that key now matches
-   * another room's name.
+   * Returns how to refer to a room in a command, which is normally its key. But if the room with
+   * the key `sales` was renamed to "Support", and another room is now called "Sales", a command
+   * would pick that other room. The result is then `support`.
    */
   roomInCommand(room: string): string {
     const name = this.names.get(room) ?? room;
@@ -160,6 +164,7 @@ export class Phrasing {
     };
   }
 
+  /** Names a kind of actuator, using the first of the language's synonyms for it. */
   actuator(kind: Exclude<ActuatorKind, "switch">): string {
     return phrasesOf(this.language.vocabulary.actuators[kind])[0] ?? "";
   }
@@ -328,6 +333,7 @@ export class Phrasing {
   }
 
   private isMidnight(atMs: Millis): boolean {
+    // `minute` counts from midnight, not from the start of the hour.
     return localTime(this.zone, atMs).minute === 0;
   }
 

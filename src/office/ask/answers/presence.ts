@@ -2,7 +2,11 @@
 // combine registered phones, motion sensors, door counters and calendars.
 //
 // In a yes-or-no question, `wanted` is the state that makes the answer yes: "taken" for "is anyone
-// in?", and "free" for "is the lab empty?".
+// in?", and "free" for "is the lab empty?". The "public" audience isn't told any names.
+//
+// A room's `occupancy.state` is what its sensors detect: "taken" or "empty". `roomState` adds the
+// calendar, and gives "in-use", "booked", "free", or "empty" for a vacant room that can't be
+// booked.
 
 import { groupBy } from "#base/group-by";
 import type { Millis } from "#base/time/time";
@@ -46,7 +50,8 @@ function whoIsInRooms(
   });
 
   if (named.length > 0) {
-    // If somebody is known to be there, don't add that no sensor detects people.
+    // Somebody is known to be there, so don't add that the room has no motion sensor. That line is
+    // the one without `sources` (the Pis that provided its data).
     return [...named, ...occupancy.filter(({ sources }) => sources)];
   }
 
@@ -302,7 +307,8 @@ function occupancySentence(view: AskView, found: FullRoomView): SentenceName {
 function unknownOccupancy(view: AskView, phrasing: Phrasing, room: string): AnswerLine {
   const kind = readingOf(view, room, "motion") === undefined ? "count" : "motion";
   const line = roomReadingLine(view, phrasing, room, kind);
-  // The line only has sources if it is about a reading or an offline Pi.
+  // Use that line if it reports a stale reading or an offline Pi. Without `sources`, it is about
+  // neither.
   const hasFreshReading = readingOf(view, room, kind)?.stale === false;
   if (line.sources !== undefined && !hasFreshReading) return line;
   return { text: phrasing.noData("noMotionSensor", { room: phrasing.room(room) }) };

@@ -4,10 +4,14 @@
 //
 // Some terms in this file:
 // - A `condition` is what a yes-or-no question asks: whether a value is "above" the comfort range,
-//   "below" it or "fine".
-// - To "rate" a value is to describe it with a word such as "cold" or "comfortable".
-// - A "danger" is a warning or a critical alert that one of the office's rules has raised.
-// - A "contact" is a door or window sensor. Its value is true while it is closed.
+//   "below" it or "fine". A `limit`, as in "above 25", replaces the comfort range.
+// - To "rate" a value is to describe it with a word such as "cold" or "comfortable". `isRated`
+//   means that the question asks for this.
+// - A value is "unrated" if it is uncomfortable, but its room is unused outside working hours.
+// - A "danger" is a warning or a critical alert that one of the office's rules has raised. Answers
+//   never reassure the asker about a room that is in danger, but give its plain values.
+// - A "contact" is a door or window sensor. It is true while closed, so "below" means open.
+// - `slots` are the values for the placeholders in a translated sentence.
 
 import { messageIn } from "#base/problems/rule-message";
 import { KINDS, type Kind, ROOM_KINDS } from "#base/readings/kind";
@@ -245,6 +249,7 @@ export const answerExtreme: Answering<"extreme"> = (view, phrasing, { kind, side
   const [best] = sortByValue(freshReadings(view, kind), side);
   if (best === undefined) return noReadings(view, phrasing, kind);
 
+  // The form "degrees" is the superlative, such as "warmest". Not every kind has one.
   const quality = phrasing.quality(kind, side, "degrees");
   const slots = {
     quality: quality ?? "",

@@ -1,5 +1,9 @@
 // Answers requests for a recommendation, such as "should I open a window?", "should I turn on the
 // heating?" and "I'm cold".
+//
+// `view` is the office's data that the asker may see, and `phrasing` writes sentences in their
+// language. `lineOf` turns a sentence into a line of the answer, with the age and the sources of
+// the readings behind it.
 
 import type { Kind } from "#base/readings/kind";
 import type { Side } from "../intent.ts";

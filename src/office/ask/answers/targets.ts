@@ -1,4 +1,6 @@
-// Answers questions about the targets of rooms, and requests to set a target.
+// Answers questions about the targets of rooms, and requests to set a target. `phrasing.text(name,
+// slots)` returns a sentence in the asker's language, with the `slots` filled into its
+// placeholders.
 
 import { toCelsius } from "#base/language/degrees";
 import { type Kind, targetRange, unitOf } from "#base/readings/kind";
@@ -44,8 +46,10 @@ export const answerTarget: Answering<"target"> = (view, phrasing, { kind, where 
     return found.map((target) => targetLine(view, phrasing, target));
   });
 
-  const isListed = where.scope === "office" && roomsWithoutTarget.length > 0;
-  return isListed ? [...lines, { text: phrasing.text("withoutTarget", others) }] : lines;
+  const listsRoomsWithoutTarget = where.scope === "office" && roomsWithoutTarget.length > 0;
+  return listsRoomsWithoutTarget
+    ? [...lines, { text: phrasing.text("withoutTarget", others) }]
+    : lines;
 };
 
 /** Gives one target, who set it, and how far the room's current value is from it. */
@@ -61,8 +65,8 @@ function targetLine(view: AskView, phrasing: Phrasing, target: Target): AnswerLi
   };
   const note = thermostatNote(view, phrasing, room, target.kind);
   const text = phrasing.text(target.comfort ? "targetComfort" : "target", slots) + note;
-  const setOn = view.nodes.filter(({ id }) => id === target.node);
-  const sources = setOn.map(({ id }) => id);
+  const pisWhereSet = view.nodes.filter(({ id }) => id === target.node);
+  const sources = pisWhereSet.map(({ id }) => id);
   const warning = warnIfNotFollowed(view, phrasing, room, target.kind);
   if (warning !== undefined) return { text: `${text} ${warning}`, sources };
 
@@ -79,8 +83,9 @@ function targetLine(view: AskView, phrasing: Phrasing, target: Target): AnswerLi
 }
 
 /**
- * Says how to set the target. The question itself must not change anything: it is a GET request,
- * which any web page can make a browser send.
+ * Answers with the command that sets the target, and attaches the change for the client to make.
+ * The question itself must not change anything: it is a GET request, which any web page can make a
+ * browser send.
  */
 export const answerSetTarget: Answering<"set-target"> = (
   view,
@@ -119,16 +124,18 @@ export const answerSetTarget: Answering<"set-target"> = (
     modes = [],
     setpoint = value,
   } = view.thermostats.find((candidate) => candidate.room === room) ?? {};
-  const written = isFahrenheit ? `${requested}F` : String(value);
+  const valueInCommand = isFahrenheit ? `${requested}F` : String(value);
   const slots = {
     slug: phrasing.roomInCommand(room),
     kind,
-    value: written,
-    // The mode to suggest if the thermostat is off. The last mode uses all of the room's devices.
+    value: valueInCommand,
+    // The mode to suggest if the thermostat is off. The last mode uses all of the room's devices,
+    // so it is "auto" if the room can both heat and cool.
     mode: modes.at(-1) ?? "",
   };
   const line = { text: phrasing.text("setHow", slots), target: { room, kind, value } };
 
+  // If the thermostat isn't in the mode for the requested job, propose that mode too.
   if (job !== undefined && mode !== MODE_FOR[job]) {
     const thermostat = { room, mode: MODE_FOR[job] };
     return [
@@ -137,6 +144,8 @@ export const answerSetTarget: Answering<"set-target"> = (
     ];
   }
 
+  // The request changes nothing if the room has this target and its thermostat is applying it. The
+  // setpoint can differ from the target, for example while the thermostat is saving energy.
   const current = view.targets.find((target) => target.room === room && target.kind === kind);
   if (current?.value === value && (kind !== "temperature" || setpoint === value)) {
     const already = { room: phrasing.room(room), value: phrasing.value(kind, value) };

@@ -1,5 +1,9 @@
-// The English vocabulary, command templates and suggested questions. `language.ts` explains what
-// each group of phrases is for.
+// The English vocabulary, command templates and suggested questions, with which Watercooler
+// understands questions such as "is it warm in the lab". `language.ts` explains what each group of
+// phrases is for.
+//
+// Each string in the vocabulary is a comma-separated list of phrases. `above` holds the words for a
+// high value, and `below` those for a low one.
 
 import type { CommandWords, Language, Vocabulary } from "./language.ts";
 
@@ -46,6 +50,7 @@ const VOCABULARY: Vocabulary = {
       above: "bright, sunny, well lit",
       below: "dark, dim, gloomy",
     },
+    // A closed contact has the value 1, and an open one has 0.
     contact: {
       above: "closed, shut",
       below: "open, opened, left open, ajar",
@@ -199,6 +204,7 @@ const VOCABULARY: Vocabulary = {
       here, there, in, around, present, back, at work, at the office, in the office,
       in the building, on site
     `,
+    // A word such as "1st" is split into "1" and "st".
     floor: "floor, storey, st floor, nd floor, rd floor, th floor",
     upstairs: "upstairs, upper floor",
     downstairs: "downstairs, lower floor",
@@ -325,6 +331,10 @@ const VOCABULARY: Vocabulary = {
   },
 };
 
+/**
+ * In a template, `[a]` is optional, `(a|b)` is a choice, and `{slot}` stands for a name, a number
+ * or a phrase.
+ */
 const COMMANDS: CommandWords = {
   templates: {
     "set-target": [

@@ -1,5 +1,8 @@
-// The Portuguese vocabulary, command templates and suggested questions. `language.ts` explains what
-// each group of phrases is for.
+// The Portuguese vocabulary, command templates and suggested questions, with which the office
+// understands what people ask it.
+//
+// Each string in the vocabulary is a comma-separated list of phrases with the meaning of its key.
+// `above` and `below` hold the words for high and low values. `language.ts` explains each group.
 
 import type { CommandWords, Language, Qualities, Vocabulary } from "./language.ts";
 
@@ -311,6 +314,10 @@ const VOCABULARY: Vocabulary = {
 const SET = "(põe|ponha|mete|coloca|define|muda|ajusta|podes (pôr|definir|mudar))";
 const IN_ROOM = "(no|na|do|da|em|de) {room}";
 
+/**
+ * In a template, `[a]` is optional, `(a|b)` is a choice, and `{slot}` stands for a name, a number
+ * or one of the phrases below.
+ */
 const COMMANDS: CommandWords = {
   templates: {
     "set-target": [

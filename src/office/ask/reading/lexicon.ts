@@ -1,8 +1,12 @@
 // Splits a question into terms, which is the first step in reading it.
 //
 // A term is a word or phrase together with its tags, the roles that it can play in a question. For
-// example, "hot" is tagged as a quality, and means a high temperature. Terms come from the
-// vocabulary of a language and from the names in the office.
+// example, "hot" is tagged as a "quality", with the kind "temperature" and the side "above".
+// "Hottest" is a "degree", and "hotter" is both a "degree" and a "comparative".
+// `../languages/language.ts` lists the groups of words.
+//
+// Terms come from the vocabulary of a language, and from the names of the office's rooms, people
+// and equipment (`Names`).
 
 import { oncePer } from "#base/once-per";
 import type { ActuatorKind } from "#base/readings/actuator";
@@ -16,7 +20,7 @@ import { correctTypo } from "./spelling.ts";
 /** Typos aren't corrected in a question that has more unknown words than this. */
 const UNKNOWN_MAX = 6;
 /** The maximum number of terms in a misspelt or abbreviated room name. */
-const UNCLEAR_WORDS_MAX = 3;
+const MISSPELT_NAME_TERMS_MAX = 3;
 
 /**
  * Decides how to read a word that is both in the vocabulary and part of a room's name. With
@@ -77,6 +81,7 @@ export class Lexicon {
     for (const [index, word] of phrasesOf(vocabulary.counts).entries()) {
       this.add([word], { tags: ["number"], number: index + 1 });
     }
+    // Ordinals name floors, and start with the ground floor as 0.
     for (const [number, word] of phrasesOf(vocabulary.ordinals).entries()) {
       this.add([word], { tags: ["ordinal"], number });
     }
@@ -131,6 +136,7 @@ export class Lexicon {
    */
   read(words: Words, names: Names, order: ReadingOrder): readonly Term[] {
     const terms = names.findExact(words).flatMap((part) => {
+      // A part is either a term for an exact name, or the plain `words` between two names.
       if ("words" in part) return this.readPhrases(part.words, names, order);
       const word = this.terms.get(part.text);
       // If an actuator is named "light", the word also keeps its ordinary meanings.
@@ -142,7 +148,10 @@ export class Lexicon {
     return this.resolveMisspeltNames(terms, names);
   }
 
-  /** Adds phrases to the index. A phrase that is added more than once collects all the tags. */
+  /**
+   * Adds phrases to the index. A phrase that is added more than once collects all the tags. For its
+   * other fields, the first meaning wins.
+   */
   private add(phrases: readonly string[], meaning: Omit<Term, "text">): void {
     for (const phrase of phrases) {
       const text = wordsOf(phrase).join(" ");
@@ -220,7 +229,7 @@ export class Lexicon {
     index: number,
     names: Names,
   ): (Term & { readonly length: number }) | undefined {
-    for (let length = UNCLEAR_WORDS_MAX; length > 0; length--) {
+    for (let length = MISSPELT_NAME_TERMS_MAX; length > 0; length--) {
       const part = terms.slice(index, index + length);
       const isName = part.every(({ tags }) => !NEVER_IN_NAMES.some((tag) => tags.includes(tag)));
       if (part.length < length || !isName || !part.some(isUnknown)) continue;

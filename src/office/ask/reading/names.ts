@@ -1,5 +1,6 @@
 // Finds the office's own names in a question: those of rooms, floors, people, Pis, actuators and
-// hosts. The lexicon recognises all other words.
+// hosts. `lexicon.ts` recognises all other words. A match is returned as a `Term`, which is a
+// phrase with tags for its roles, such as "person".
 
 import { editDistance } from "#base/text/edit-distance";
 import { type Words, wordsOf } from "#base/text/words";
@@ -58,8 +59,8 @@ export class Names {
       ([name, person]) => [[...name.slice(0, -1), `${name.at(-1)}s`], person] as const,
     );
 
-    // Skip Pis whose name has only letters or only digits, because it could be an ordinary word or
-    // number.
+    // A Pi's name stands for both the Pi ("nodes") and its room. Skip names that a room has too,
+    // and those with only letters or only digits, which could be an ordinary word or number.
     this.pis = view.nodes
       .filter(({ name }) => !/^(?:[a-z]+|\d+)$/.test(name))
       .map(
@@ -130,7 +131,10 @@ export class Names {
     return { text: word, tags: ["person"], person };
   }
 
-  /** Returns a term for each exact name, and a group for each run of words between the names. */
+  /**
+   * Splits a question at the exact names in it. "Is Ana in the lab" gives the words "is", a term
+   * for Ana, the words "in the", and a term for the lab.
+   */
   findExact(words: Words): readonly (Term | { readonly words: Words })[] {
     if (words.length === 0) return [];
     const found =
@@ -147,7 +151,10 @@ export class Names {
     ];
   }
 
-  /** Finds a host's full name, or otherwise an `unknown` word that is part of a host's name. */
+  /**
+   * Finds a host's full name, or otherwise a word that is part of a host's name. That word must be
+   * among `unknown`, the words of the question that nothing else has recognised.
+   */
   findHost(words: Words, unknown: readonly string[]) {
     const findAmong = (hosts: readonly Words[]) => {
       const parts = unknown.filter((word) => hosts.some((name) => name.includes(word)));
@@ -225,7 +232,8 @@ function findFirstName(words: Words, names: readonly Name[]) {
 /** Returns the rooms that a question can name, including those with a Pi but no sensors. */
 function namedRooms({ rooms, nodes }: AskView): readonly KnownRoom[] {
   const others = new Set(nodes.map(({ room }) => room));
-  // "How warm is the office" is about all rooms, even if there is a Pi called "office-pi".
+  // Leave out a Pi's sensorless room if it is called "office", because "how warm is the office" is
+  // about all rooms.
   const wordsForOffice = LANGUAGES.flatMap(({ vocabulary }) => phrasesOf(vocabulary.words.office));
   for (const room of [...rooms.map((view) => view.room), ...wordsForOffice]) others.delete(room);
   return [...rooms, ...[...others].map((room) => ({ room }))];

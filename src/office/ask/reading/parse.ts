@@ -1,9 +1,14 @@
 // Turns the text of a question into an intent, which describes what the asker wants.
 //
-// Text that matches a command template is a request for a change. Any other text is read once in
-// each language: the lexicon splits it into terms, the scope and the time are extracted, and the
-// rules interpret the remaining terms. The language that leaves the fewest doubts wins,
-// where a doubt is an unknown, misspelt or shortened word.
+// Text that matches a command template is a request for a change (`readWrite`). Any other text is
+// read once in each language:
+// - The language's lexicon splits it into terms. A term is a word or phrase with tags for its
+//   roles, such as "person" or "filler". `is` checks whether a term has one of the given tags.
+// - The time and the scope ("on floor 2", "apart from the lab") are taken out.
+// - `understand` turns the remaining terms into the intent.
+//
+// The language that leaves the fewest doubts wins. A doubt is an unknown, misspelt or shortened
+// word.
 
 import { type Words, wordsOf } from "#base/text/words";
 import type { Intent } from "../intent.ts";
@@ -69,6 +74,8 @@ export class Parser {
       .reduce((best, next) => (costOf(next) < costOf(best) ? next : best));
 
     // "Anas-MacBook" consists of known words, but means one host and not all of Ana's devices.
+    // Questions about hosts have the type "devices", and `every` is set if they ask about all
+    // hosts.
     const isAboutOneHost = parsed.intent.type === "devices" && parsed.intent.every === undefined;
     const hostName = isAboutOneHost ? this.names.findHyphenatedHost(text) : undefined;
     return (hostName && this.readAboutHost(words, parsed, hostName)) ?? parsed;
@@ -95,6 +102,7 @@ export class Parser {
     const typed = terms.filter(
       (term, index) => !is(term, "filler", "here") || index === terms.length - 1,
     );
+    // The tags in `ANYWHERE` fit every question, so they say nothing about similarity.
     const tags = terms.flatMap((term) => (is(term, ...ANYWHERE) ? [] : term.tags));
 
     const scored = language.suggestions.flatMap((template) => {
@@ -143,6 +151,7 @@ export class Parser {
       };
     };
 
+    // At first, a word that is also part of a room's name keeps its ordinary meaning.
     const parsed = readIn("wordsFirst");
     if (parsed.intent.type !== "unknown" && parsed.doubts === 0) return parsed;
 

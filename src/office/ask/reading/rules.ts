@@ -1,11 +1,19 @@
 // The grammar of questions: one rule for each kind of question that Watercooler can answer.
 //
 // A question arrives as a list of terms, which are words or phrases. Each term has tags for its
-// roles, such as "roomName". `languages/english.ts` shows the words behind the tags.
+// roles, and `sentence.has(a, b)` checks for either tag. These tags aren't self-explanatory:
+// - About readings: kind ("humidity"), quality ("warm"), degree ("warmer", "warmest"), level
+//   ("high"), most ("highest") and limit ("above"). They set `side`, which says whether the
+//   question is about high ("above") or low ("below") values.
+// - Others: works ("online", "okay"), nodes ("Pi", "sensor"), device ("phone"), act ("turn on"),
+//   self ("I am", "it feels") and purpose ("take a call").
 //
 // A rule lists the tags that a question must have, and the tags that it may have. The first rule
 // that accounts for every term decides the intent, so the order of the rules matters. If no rule
 // does, the question isn't understood. The comments in quotes are examples of matching questions.
+//
+// In an intent, `isYesNo` lets the answer begin with yes or no, and `wanted` says whether a yes
+// means "free" or "taken". `isRated` makes the answer say whether the values are comfortable.
 
 import { isBooleanKind, type Kind } from "#base/readings/kind";
 import { isThermostatJob } from "../../thermostats/turn.ts";
@@ -268,6 +276,7 @@ const PEOPLE: readonly QuestionRule[] = [
     applies: asksAboutPastVisits,
     means: (sentence) => {
       const { time, whereOrWholeOffice: where, wanted } = sentence;
+      // "How long has it been empty" looks back from now, so it isn't limited to today.
       const isUntilNow =
         sentence.has("howLong", "last", "when") && !sentence.has("first", "arrived", "who");
       return {
@@ -322,6 +331,7 @@ const PEOPLE: readonly QuestionRule[] = [
       type: "who",
       where: sentence.whereOrWholeOffice,
       isAboutNames: sentence.has("who", "howMany", "kind"),
+      // "Has everybody left" gets a yes or no. Other questions about everybody don't.
       wanted:
         sentence.isYesNo && (sentence.has("gone") || !sentence.has("everyone"))
           ? sentence.wanted
@@ -367,6 +377,8 @@ const VALUES: readonly QuestionRule[] = [
     explains: "limit",
     applies: (sentence) => {
       const { tense } = sentence.time;
+      // "Highest" means a peak over time in "highest CO2 today" or "highest CO2 in the lab".
+      // Otherwise, it compares the rooms right now, which a later rule handles.
       const isPeak = tense === "today" || sentence.has("when") || sentence.roomCount === 1;
       const isPast =
         tense === "past" || sentence.has("mean") || (sentence.has("most", "degree") && isPeak);

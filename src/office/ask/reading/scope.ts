@@ -3,6 +3,10 @@
 //
 // The question is then answered from a view of the office that only contains this scope. That way,
 // every kind of question supports scopes without needing code for them.
+//
+// A question arrives as "terms", which are words or phrases with tags for their meanings. For
+// example, the name of a floor or building has the tag "place", and "the" has the tag "filler".
+// `is(term, ...tags)` checks whether a term has any of the tags.
 
 import { wordsOf } from "#base/text/words";
 import { LANGUAGES } from "../languages/all.ts";
@@ -22,19 +26,22 @@ export interface Scope {
   readonly excepted: readonly Term[];
 }
 
-/** Extracts the scope from a question. If it names two floors, one of them stays in `rest`. */
+/**
+ * Splits a question into its scope and the remaining terms. If it names two floors, one of them
+ * stays in `rest`.
+ */
 export function readScope(
   terms: readonly Term[],
   view: AskView,
 ): { readonly scope: Scope; readonly rest: readonly Term[] } {
   const { excepted, words } = findExceptions(terms);
-  const floor = findPlace(terms, view);
+  const place = findPlace(terms, view);
   const rest = terms.flatMap((term): readonly Term[] => {
     // "Is the first floor empty" is read like "is the office empty".
-    if (term === floor?.words[0]) return [{ text: term.text, tags: ["office"] }];
-    return words.includes(term) || floor?.words.includes(term) ? [] : [term];
+    if (term === place?.words[0]) return [{ text: term.text, tags: ["office"] }];
+    return words.includes(term) || place?.words.includes(term) ? [] : [term];
   });
-  return { scope: { places: floor?.places, building: floor?.building, excepted }, rest };
+  return { scope: { places: place?.places, building: place?.building, excepted }, rest };
 }
 
 /** Returns a view of the office that only contains the rooms and people in a scope. */
@@ -42,7 +49,7 @@ export function restrictToScope(view: AskView, scope: Scope): AskView {
   const { places, excepted } = scope;
   if (places === undefined && excepted.length === 0) return view;
 
-  const isOnFloor = (room: string) =>
+  const isInPlaces = (room: string) =>
     places === undefined ||
     view.rooms.some(
       (candidate) =>
@@ -51,13 +58,13 @@ export function restrictToScope(view: AskView, scope: Scope): AskView {
         places.some((place) => place === candidate.floor || place === candidate.building),
     );
   const isInScope = ({ room }: { readonly room: string }) =>
-    isOnFloor(room) && !excepted.some(({ rooms }) => rooms?.includes(room));
+    isInPlaces(room) && !excepted.some(({ rooms }) => rooms?.includes(room));
 
   const buildings = new Set(
-    view.rooms.filter(({ room }) => isOnFloor(room)).map(({ building }) => building),
+    view.rooms.filter(({ room }) => isInPlaces(room)).map(({ building }) => building),
   );
   const isElsewhere = ({ room, building }: AskedPerson) =>
-    (room !== undefined && !isOnFloor(room)) ||
+    (room !== undefined && !isInPlaces(room)) ||
     (building !== undefined && !buildings.has(building));
 
   return {
@@ -100,23 +107,28 @@ function findExceptions(terms: readonly Term[]) {
 /** Finds a floor, a building or a floor of a building, and the `words` that name it. */
 function findPlace(terms: readonly Term[], view: AskView) {
   // If the question names a building, look for one of that building's floors in the other terms.
-  const named = terms.find(
+  const buildingTerm = terms.find(
     ({ place }) => place && view.rooms.some((room) => room.building === place),
   );
-  const rooms = view.rooms.filter(({ building }) => building === named?.place);
-  const others = terms.filter((term) => term !== named);
-  const floor = named && findFloor(others, { ...view, rooms });
+  const rooms = view.rooms.filter(({ building }) => building === buildingTerm?.place);
+  const others = terms.filter((term) => term !== buildingTerm);
+  const floor = buildingTerm && findFloorOrBuilding(others, { ...view, rooms });
 
+  // That search may have found a second building instead of a floor.
   const isBuilding = (place: string) => view.rooms.some(({ building }) => building === place);
   if (floor && !floor.places.some(isBuilding))
-    return { places: floor.places, building: named.place, words: [...floor.words, named] };
+    return {
+      places: floor.places,
+      building: buildingTerm.place,
+      words: [...floor.words, buildingTerm],
+    };
 
-  const singlePlace = findFloor(terms, view);
+  const singlePlace = findFloorOrBuilding(terms, view);
   return singlePlace && { ...singlePlace, building: undefined };
 }
 
 /** Finds "floor 3", "the second floor", "upstairs", or the name of a floor or building. */
-function findFloor(terms: readonly Term[], view: AskView) {
+function findFloorOrBuilding(terms: readonly Term[], view: AskView) {
   const floors = [...new Set(view.rooms.flatMap(({ floor }) => floor ?? []))];
   const floorWord = terms.find((term) => is(term, "floor"));
   const index = terms.indexOf(floorWord as Term);

@@ -1,5 +1,9 @@
 // Defines terms and their tags, which the lexicon produces, and `Sentence`, through which the rules
 // in `rules.ts` inspect a question.
+//
+// For example, "is the lab too warm" has the term "lab" with the tag `roomName`, and "warm" with
+// the tag `quality`. A `WordTag` stands for a group of synonyms: `taken` covers "occupied" and
+// "busy", and `gone` covers "left" and "went home".
 
 import { toCelsius } from "#base/language/degrees";
 import type { Kind } from "#base/readings/kind";
@@ -50,6 +54,7 @@ export type Tag =
 export interface Term extends NamedActuator {
   readonly tags: readonly Tag[];
   readonly kind?: Kind;
+  /** Whether the term is about high values ("above") or low ones ("below"). */
   readonly side?: Side;
   readonly time?: TimeWord;
   readonly number?: number;
@@ -175,7 +180,10 @@ export class Sentence {
     return this.kind !== "count" && !this.has(...OPEN_QUESTION_TAGS) && !isAmbiguous;
   }
 
-  /** Whether a yes means that the rooms are free, or that somebody is there. */
+  /**
+   * The state that a yes would confirm: "free" for "is the lab empty", and "taken" for "is anybody
+   * in".
+   */
   get wanted(): Occupied {
     if (this.has("nobody")) return "free";
     if (this.has("anyone", "taken")) return "taken";
@@ -186,5 +194,6 @@ export class Sentence {
 /** Returns the number that follows the term at `index`, skipping "than" and filler words. */
 function numberAfter(terms: readonly Term[], index: number): Term | undefined {
   const next = terms.slice(index + 1).find((term) => !is(term, "than", "filler"));
+  // The word "one" has both tags, and in "a warmer one" it stands for a room.
   return is(next, "number") && !is(next, "room") ? next : undefined;
 }

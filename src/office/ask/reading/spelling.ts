@@ -35,6 +35,7 @@ export function correctTypo(word: string, known: Iterable<string>): string | und
   // Two letters are too few to correct: "ca" isn't a typo for "ac".
   if (word.length <= 2) return undefined;
 
+  // This starts as the most edits that we allow, and then tracks the best candidate so far.
   let fewestEdits = word.length >= TWO_TYPOS_LENGTH_MIN ? 2 : 1;
   let best: string | undefined;
   for (const candidate of known) {
@@ -45,8 +46,8 @@ export function correctTypo(word: string, known: Iterable<string>): string | und
 
     const edits = editDistance(word, candidate);
     // In a tie, prefer the longer word, because people omit letters more often than they add them.
-    const isWorse = edits === fewestEdits && best !== undefined && best.length >= candidate.length;
-    if (edits > fewestEdits || isWorse) continue;
+    const losesTie = edits === fewestEdits && best !== undefined && best.length >= candidate.length;
+    if (edits > fewestEdits || losesTie) continue;
     if (edits === 1 && word.length < TWO_TYPOS_LENGTH_MIN && !isLikelyTypo(word, candidate))
       continue;
 

@@ -44,6 +44,7 @@ export function readWrite(question: string, lexicon: Lexicon, names: Names): Wri
 
   const { commands, vocabulary } = lexicon.language;
   const { targets, states, verbs, lengths } = commands;
+  // Spell out "°" and "%", because splitting the text into words would drop them.
   const withUnitWords = question
     .replace(/[°º]/g, ` ${phrasesOf(targets.temperature.units)[0]} `)
     .replace(/%/g, ` ${phrasesOf(targets.humidity.units)[0]} `);
@@ -51,6 +52,8 @@ export function readWrite(question: string, lexicon: Lexicon, names: Names): Wri
   const text = words.map((word) => ` ${word}`).join("");
 
   // Build the patterns for `{room}` and `{actuator}` from the names that occur in the sentence.
+  // Only recognised names have `tags`. The tag "nodes" marks a Pi's name, which can't stand for its
+  // room in a command.
   const found = names.findExact(words).flatMap((part) => ("tags" in part ? part : []));
   const rooms = found.filter((term) => term.rooms && !term.tags.includes("nodes"));
   const actuators = found.filter(({ actuatorName }) => actuatorName !== undefined);
@@ -73,7 +76,7 @@ export function readWrite(question: string, lexicon: Lexicon, names: Names): Wri
     }
     return undefined;
   };
-  const whereIn = ({ room }: Slots) =>
+  const namedRooms = ({ room }: Slots) =>
     whereOf(rooms.find((term) => term.text === room)?.rooms ?? []);
 
   // Try each type of write: registering a phone ("I am MAC"), setting a target, and switching.
@@ -82,22 +85,23 @@ export function readWrite(question: string, lexicon: Lexicon, names: Names): Wri
 
   const targetSlots = matchTemplates("set-target");
   const target = targetSlots && readTarget(targetSlots, lexicon.language);
-  if (targetSlots && target) return { type: "set-target", ...target, where: whereIn(targetSlots) };
+  if (targetSlots && target)
+    return { type: "set-target", ...target, where: namedRooms(targetSlots) };
 
   const slots = matchTemplates("switch");
-  const state = findGroup(states, slots?.state) ?? findGroup(verbs, slots?.verb);
+  const state = findListName(states, slots?.state) ?? findListName(verbs, slots?.verb);
   if (slots?.actuator === undefined || state === undefined) return undefined;
 
   const actuator = {
     text: slots.actuator,
     actuatorName: actuators.find((term) => term.text === slots.actuator)?.actuatorName,
-    actuatorKind: findGroup(vocabulary.actuators, slots.actuator),
+    actuatorKind: findListName(vocabulary.actuators, slots.actuator),
   };
-  const unitMs = findGroup(lengths, slots.length) === "hour" ? HOUR_MS : MINUTE_MS;
+  const unitMs = findListName(lengths, slots.length) === "hour" ? HOUR_MS : MINUTE_MS;
   const forMs = slots.number === undefined ? undefined : Math.round(Number(slots.number) * unitMs);
   return forMs === 0
     ? undefined
-    : { type: "switch", actuator, where: whereIn(slots), state, forMs };
+    : { type: "switch", actuator, where: namedRooms(slots), state, forMs };
 }
 
 /**
@@ -107,20 +111,22 @@ export function readWrite(question: string, lexicon: Lexicon, names: Names): Wri
  */
 function readTarget(slots: Slots, { commands, vocabulary }: Language) {
   const { kind: name, unit, actuator, number = "" } = slots;
-  const job = findGroup(commands.jobs, slots.job) ?? findGroup(vocabulary.actuators, actuator);
+  // The job is heating or cooling. It comes from a verb ("heat the lab") or from the actuator.
+  const job =
+    findListName(commands.jobs, slots.job) ?? findListName(vocabulary.actuators, actuator);
   if (actuator !== undefined && !isThermostatJob(job)) return undefined;
 
   const { targets, scales } = commands;
   const kinds = Object.keys(targets) as TargetKind[];
   const kind = kinds.find((candidate) => isAmong(targets[candidate].names, name)) ?? "temperature";
-  const degrees = kind === "temperature" ? findGroup(scales, unit) : undefined;
-  if (unit !== undefined && degrees === undefined && !isAmong(targets[kind].units, unit)) {
+  const temperatureScale = kind === "temperature" ? findListName(scales, unit) : undefined;
+  if (unit !== undefined && temperatureScale === undefined && !isAmong(targets[kind].units, unit)) {
     return undefined;
   }
 
   // In "1,000 ppm" and "1.000 ppm", the separator marks thousands rather than decimals.
   const value = Number(kind === "co2" ? number.replace(/\.(?=\d{3}$)/, "") : number);
-  return { kind, value, degrees, ...(isThermostatJob(job) && { job }) };
+  return { kind, value, degrees: temperatureScale, ...(isThermostatJob(job) && { job }) };
 }
 
 /**
@@ -144,6 +150,7 @@ const patternsOf = oncePer(({ commands }: Language) => {
     if (slot !== undefined) return `(?<${slot}>${slots[slot] ?? part})`;
     return /[\p{L}\p{N}]/u.test(part) ? anyOf([part]) : (REGEX_SYNTAX[part] ?? part);
   };
+  // `before` and `after` are templates for the polite words around a command.
   const patternOf = (template: string) =>
     `^${`${commands.before} ${template} ${commands.after}`.replace(TEMPLATE_PART, translate)}$`;
   return new Map(
@@ -151,7 +158,10 @@ const patternsOf = oncePer(({ commands }: Language) => {
   );
 });
 
-/** Returns a pattern for a space and any of these phrases. Without phrases, it never matches. */
+/**
+ * Returns a pattern for a space and any phrase from these comma-separated lists. Without phrases,
+ * it never matches.
+ */
 function anyOf(lists: readonly string[]): string {
   const phrases = lists
     .flatMap((list) => phrasesOf(list))
@@ -164,7 +174,7 @@ function isAmong(list: string, text: string | undefined): boolean {
 }
 
 /** Returns the name of the list that contains a phrase. */
-function findGroup<Name extends string>(
+function findListName<Name extends string>(
   lists: Readonly<Record<Name, string>>,
   text: string | undefined,
 ): Name | undefined {

@@ -1,5 +1,8 @@
 // Converts the time in a question, such as "yesterday afternoon" or "since 9:30", into a time span.
 // Days begin at midnight in the office's time zone.
+//
+// The question arrives as "terms": words or phrases that have been tagged with their meanings,
+// independently of the language. `is(term, "from", "to")` checks for either tag.
 
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
 import { localDate, localTime, timeOnDay } from "#base/time/week";
@@ -33,8 +36,9 @@ const NOON = 12;
 type Moment = Pick<AskView, "wallMs" | "zone">;
 
 /**
- * Extracts the time from a question. If the time is ambiguous, for example because two days are
- * named, its words stay in `rest`. No rule accepts them there, so the question isn't understood.
+ * Extracts the time from a question, and returns the remaining terms in `rest`. If the time is
+ * ambiguous, for example because two days are named, its words stay in `rest`. The rest of the
+ * parser rejects them, so the question isn't understood.
  */
 export function readTime(
   terms: readonly Term[],
@@ -86,7 +90,8 @@ export function readTime(
     span = resolveSpan({ ...written, words: [...words, "yesterday"] }, now);
   }
 
-  // The question has no usable time, so all of its terms stay in `rest`.
+  // The question has no usable time, so all of its terms stay in `rest`. "Before" needs a moment:
+  // "before 9:30" is usable, but "before yesterday" isn't.
   if (span === undefined || (preposition === "before" && !span.isMoment)) {
     const tense = has("was") ? "past" : "now";
     return { time: { tense, span: today, isNamed: false, isBeforeToday: false }, rest: terms };
@@ -94,6 +99,7 @@ export function readTime(
 
   if (preposition === "since") span = spanUpTo(nowMs, span.fromMs, nowMs);
   const isFuture = span.fromMs > nowMs;
+  // "Before 9:30" means from that day's midnight until 9:30.
   if (preposition === "before")
     span = spanUpTo(nowMs, timeOnDay(now.zone, span.fromMs, 0), span.fromMs);
 
@@ -102,6 +108,8 @@ export function readTime(
     !written.isAgo &&
     !looksBack &&
     words.every((word) => allowed.includes(word));
+  // The tense "today" can mean now or the past, depending on the question. "length" is a plain
+  // duration, as in "for an hour".
   const decideTense = () => {
     if (isFuture) return "future";
     if (isOnly("today")) return "today";
@@ -142,12 +150,14 @@ function isHourAt(terms: readonly Term[], index: number): boolean {
   const hours = is(term, "number", "clock") ? (term?.number ?? -1) : -1;
   if (hours < 0 || hours > 24) return false;
   if (is(term, "clock") || next?.time === "am" || next?.time === "pm") return true;
+  // A number before a measurement or people is a quantity, as in "18 degrees" or "3 people".
   if (!Number.isInteger(hours) || is(next, "kind", "anyone", "fahrenheit")) return false;
   if (isUnit(next)) return next?.time === "hour" && is(before, "at", "from");
 
   const isRangeEnd =
     is(before, "to") && terms.slice(0, index).some((earlier) => is(earlier, "from"));
   const isAfterPreposition = isRangeEnd || is(before, "at", "since", "before", "from");
+  // "At 21" is only a time if the question has another time word, as in "yesterday at 21".
   return (
     isAfterPreposition &&
     (hours < LIKELY_TEMPERATURE_MIN || terms.some(({ time }) => time !== undefined))
@@ -165,8 +175,8 @@ function resolveHours(
 ): readonly number[] {
   const hours = timesOfDay.map((term) => {
     const written = term.number ?? NOON;
-    const half = terms[terms.indexOf(term) + 1]?.time;
-    if (half === "am" || half === "pm") return (written % NOON) + (half === "pm" ? NOON : 0);
+    const amOrPm = terms[terms.indexOf(term) + 1]?.time;
+    if (amOrPm === "am" || amOrPm === "pm") return (written % NOON) + (amOrPm === "pm" ? NOON : 0);
     if (written >= NOON || term.text.startsWith("0") || words.includes("morning")) return written;
     if (words.includes("night")) return written < EARLIEST_HOUR ? written : written + NOON;
     const isLate = words.includes("afternoon") || words.includes("evening");
@@ -200,6 +210,7 @@ function resolveSpan(written: WrittenTime, now: Moment): TimeSpan | undefined {
   const [from, to] =
     hours.length > 0 || parts[0] === undefined ? hours : (DAY_PARTS[parts[0]] ?? []);
   if (from !== undefined) {
+    // Hours need a single day, so "last week at 3" is ambiguous.
     if (word !== undefined && daysAgo === undefined) return undefined;
     const day = parts[0] === "night" ? daysAgoAtNight(daysAgo, from) : (daysAgo ?? 0);
     const fromMs = localMs(now, day, from);
@@ -217,6 +228,7 @@ function resolveSpan(written: WrittenTime, now: Moment): TimeSpan | undefined {
   const sinceSaturday = (sinceMonday + 2) % 7;
   if (word === "weekend") return daysFrom(sinceSaturday, 2);
 
+  // Only a duration is left, as in "the last 3 hours" or "3 hours ago".
   const lengthMs = count * ((word && UNITS_MS[word]) ?? 0);
   if (lengthMs <= 0 || lengthMs > LENGTH_MS_MAX) return undefined;
   const fromMs = nowMs - lengthMs;

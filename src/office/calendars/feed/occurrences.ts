@@ -52,7 +52,8 @@ type CalendarEvent = ReturnType<typeof parseEvent>;
 /** How many steps ical.js has taken for the current event or series, including its time zones. */
 let stepCount = 0;
 
-// Patch the library's iterator to throw when a rule takes too many steps.
+// Patch the library's iterator to throw when a rule takes too many steps. A single call of `next`
+// can loop forever, so we also count `check_contracting_rules`, which tests each candidate date.
 for (const name of ["next", "check_contracting_rules"] as const) {
   const step: () => unknown = ICAL.RecurIterator.prototype[name];
   Reflect.set(ICAL.RecurIterator.prototype, name, function (this: { rule: ICAL.Recur }) {
@@ -87,6 +88,7 @@ export function bookingsIn(bytes: string, query: BookingsQuery) {
   const events = Array.from(componentsIn(bytes, "VEVENT"), (text) =>
     tryOrSkip(() => parseEvent(text, zoneOf, calendarName)),
   ).flat();
+  // An event without a UID forms a group of its own.
   const series = [...groupBy(events, (event) => event.uid ?? event).values()];
   const occurrences = series.flatMap((versions) => tryOrSkip(() => expandSeries(versions, query)));
 
@@ -203,6 +205,7 @@ function parseEvent(text: string, zoneOf: ZoneFinder, calendarName: string | und
   const durationMs = (duration?.toSeconds() ?? 0) * SECOND_MS || (start.isDate ? DAY_MS : 0);
   return {
     uid: readText("uid"),
+    // The event's revision number.
     sequence: Number(readText("sequence") ?? 0),
     start,
     lengthMs: end ? durationBetween(start, end) : durationMs,
@@ -210,9 +213,11 @@ function parseEvent(text: string, zoneOf: ZoneFinder, calendarName: string | und
     added: readTimes("rdate"),
     removed: readTimes("exdate"),
     replaces,
+    // Whether the change also applies to all later occurrences.
     changesLater: event.getFirstProperty("recurrence-id")?.getParameter("range") !== undefined,
     isBusy:
       !/^cancelled$/i.test(readText("status") ?? "") &&
+      // A "transparent" event doesn't block the room.
       !/^transp/i.test(readText("transp") ?? "") &&
       !hasRoomDeclined(withoutAlarms, calendarName),
     isPublic: /^public$/i.test(readText("class") ?? "public"),
@@ -332,8 +337,8 @@ function listStarts({ start, rules, added }: CalendarEvent, fromMs: Millis, toMs
     const iterator = rule.iterator(timeAt(start.localMs));
     const matches = iterator.check_contracting_rules.bind(iterator);
     let occurrenceCount = 0;
-    // Stop at the end of the span. Otherwise, ical.js would search forever for a day that doesn't
-    // exist, such as 30 February.
+    // Pretend that any date after the span matches, which ends the search. Otherwise, ical.js would
+    // search forever for a day that doesn't exist, such as 30 February.
     iterator.check_contracting_rules = () => localMsOf(iterator.last) > toMs || matches();
 
     for (let next = iterator.next(); next && localMsOf(next) <= toMs; next = iterator.next()) {

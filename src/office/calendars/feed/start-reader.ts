@@ -27,6 +27,7 @@ export async function readFeed(request: FeedRequest, signal?: AbortSignal): Prom
     .then((output) => describeFailure(JSON.parse(output) as ReaderAnswer))
     .catch(({ signal, code }) =>
       err(
+        // A process that exceeds its time or memory limit is killed by a signal.
         signal
           ? diagnose("calendar-too-heavy")
           : diagnose("calendar-no-reader", { error: String(code) }),

@@ -1,4 +1,5 @@
-// Names the subject of a conflict, for the dashboard and for commands.
+// Names the subject of a conflict, for the dashboard and for commands. A conflict arises when two
+// people change the same thing on different Pis at the same time, so that one change is lost.
 
 import type { Degrees } from "#base/language/degrees";
 import type { Formats } from "#base/language/formats";

@@ -1,11 +1,15 @@
 // The part of the switch state machine that deals with commands. It decides when a command has to
 // be sent, repeated or held back, and records the commands that are sent. `transition.ts` calls
 // these pure functions.
-//
-// A "blind" device reports no state, so we have to assume that it obeys. Some devices have their
-// own timer, which returns them to their safe state unless we renew it. "Competitors" are Pis on
-// the other side of a network partition that may control the same device. A run that one of them
-// may have started is a "foreign run".
+// - A "run" is a period in which the device is on, and a "pause" is one in which it is off.
+//   `sinceMs` is when the current one began.
+// - A "blind" device reports no state, so we have to assume that it obeys.
+// - Some devices have their own timer, which returns them to their safe state unless we renew it.
+//   `timerEndsMs` is `NEVER` while no timer is running.
+// - A "trip" is the device's own protection switching it off, and a `request` is a manual override.
+// - "Competitors" are Pis on the other side of a network partition that may control the same
+//   device. `maySwitchSince(time)` tells whether one of them may have switched it since that time.
+//   A run that one of them may have started is a "foreign run".
 
 import { type Fault, fault } from "#base/problems/fault";
 import type { Switched } from "#base/readings/actuator";
@@ -108,7 +112,8 @@ export function afterCommandSent(
   const beginsPause = isBlind(machine) && to === "off" && machine.commands.sent !== "off";
   const failure = wasIgnored ? fault("plug-not-switching") : undefined;
 
-  // A command that undoes an unreported change is a change too, even if it matches the last report.
+  // Remember the changes that the device has yet to report. If we send "on" and then "off" before
+  // it reports either, "off" is a change too, although the device's last report also says "off".
   const unreported = [...listUnreported(machine, nowMs)];
   const previous = unreported.at(-1);
   const willChange = previous === undefined ? isChange : previous.state !== to;
@@ -136,6 +141,7 @@ export function afterCommandFailed(
 /** Returns the earliest possible start of the run that an "on" command begins or continues. */
 function runStartMs(machine: SwitchMachine, nowMs: Millis): Millis {
   if (machine.state === "on") return machine.sinceMs;
+  // A device that reports its state may have been on ever since it last confirmed being off.
   return isBlind(machine) ? nowMs : machine.reads.knownMs;
 }
 
@@ -177,7 +183,11 @@ function isLeftToCompetitors(
   const { device, state, foreignRun } = machine;
   if (machine.commands.last?.awaitsConfirmation || !competitors.maySwitchSince(nowMs)) return false;
 
-  // The stance says what this Pi wants, and how well informed it is. See `partition/stance.ts`.
+  // The stance is the state that this Pi wants, and its basis:
+  // - "binding": no other Pi can know better, as with a manual override or the maximum run time.
+  // - "informed": the room's readings are fresh.
+  // - "lacking": a reading is missing or stale.
+  // - "stale": a stale reading is the only reason for the safe state.
   const stance = stanceIn(machine);
   if (stance?.desired !== device.safe || stance.basis === "binding") return false;
 
@@ -197,8 +207,9 @@ function timerRenewalAtMs(machine: SwitchMachine, { nowMs, policy }: Moment): Mi
   const { state, sinceMs, timerEndsMs, trip } = machine;
   if (timerEndsMs === NEVER) return trip.name === "tripped" ? NEVER : nowMs;
 
-  const endsMaxRunTime = state === "on" && timerEndsMs >= sinceMs + policy.maxRunTimeMs - SLACK_MS;
-  if (endsMaxRunTime || isTimerEnding(machine, nowMs)) return NEVER;
+  const endsAtMaxRunTime =
+    state === "on" && timerEndsMs >= sinceMs + policy.maxRunTimeMs - SLACK_MS;
+  if (endsAtMaxRunTime || isTimerEnding(machine, nowMs)) return NEVER;
 
   return timerEndsMs - DEVICE_TIMER_MS / 2;
 }
@@ -219,14 +230,15 @@ function blindRepeatAtMs(machine: SwitchMachine, { nowMs, policy, hasOtherState 
     return isNewOverride ? nowMs : NEVER;
   }
 
+  // A silent device that hasn't confirmed switching off gets the command at the shortest interval.
   if (isEndUnconfirmed && state === "off") return last.atMs + REPEAT_MS.min;
   // Wait as long as we have already been repeating, which doubles the interval each time.
   return last.atMs + Math.min(Math.max(repeatedForMs, REPEAT_MS.min), REPEAT_MS.max);
 }
 
 /**
- * Whether the timer is about to expire. A renewal might then arrive after the expiry, which would
- * cut the following pause short.
+ * Whether the timer is about to expire. A renewal might then arrive just after the device has
+ * switched off, and switch it on again before its minimum off time is over.
  */
 function isTimerEnding({ timerEndsMs }: SwitchMachine, nowMs: Millis): boolean {
   return nowMs > timerEndsMs - ANSWER_MS_MAX;

@@ -14,13 +14,17 @@ import type { ActuatorMemory, OfficeEvent, Verdict } from "./core.ts";
 import { ANSWER_MS_MAX } from "./timing.ts";
 
 /**
- * The way a closing controller leaves its device. "as-it-is" leaves it to the next Pi or to
- * its own timer. "safe" switches it to its safe state. "removed" does the same, and also reverts
- * the settings that we changed on the device.
+ * How a closing controller leaves its device.
+ * - "as-it-is" switches nothing. The next Pi takes over, or the device's own timer runs out.
+ * - "safe" switches the device to its safe state.
+ * - "removed" does the same, and also reverts the settings that we changed on the device.
  */
 export type Parting = "as-it-is" | "safe" | "removed";
 
-/** An `OwnActuator` or an `OwnValve`. Its state changes only through its methods. */
+/**
+ * The controller of one actuator. It inherits the fields that survive a failover, such as the
+ * on/off `state` and any manual override (`request`). Its state changes only through its methods.
+ */
 export interface ActuatorControl extends Omit<ActuatorMemory, "knownMs" | "isEndUnconfirmed"> {
   /** The last command that was sent without an error. */
   readonly sent: Switched | undefined;

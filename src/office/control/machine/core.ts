@@ -1,5 +1,8 @@
 // The state that switches, valves and air conditioners have in common, such as the manual override
 // and the last decision, together with the pure functions that update it.
+//
+// A device's controller makes a new decision every few seconds, which is called a "check". A "run"
+// is a period in which the device is on, and a "pause" is one in which it is off.
 
 import type { Switched } from "#base/readings/actuator";
 import { HOUR_MS, type Millis } from "#base/time/time";
@@ -15,7 +18,10 @@ export interface ManualOverride {
   /** The override's author. Undefined if someone switched the device itself or used another app. */
   readonly who?: string | undefined;
   readonly untilMs: Millis;
-  /** Set if the apparent button press may really have been a competing controller's command. */
+  /**
+   * Set if the change looked like a button press, but may have been a command from a Pi on the
+   * other side of a network partition.
+   */
   readonly isDoubtful?: boolean | undefined;
 }
 
@@ -36,7 +42,9 @@ export interface Verdict {
 
 /** The state that every controller has. All times are on the monotonic clock. */
 export interface ControlCore {
-  /** The state to which the safety limits apply, and when it began. */
+  /**
+   * Whether the device counts as on or off, and since when. The safety limits are based on this.
+   */
   readonly state: Switched;
   readonly sinceMs: Millis;
   readonly request: ManualOverride | undefined;
@@ -52,7 +60,9 @@ export interface ActuatorMemory extends Pick<ControlCore, "state" | "sinceMs" | 
   readonly knownMs: Millis;
   /** The protection that has opened the relay, such as "overload". */
   readonly tripped: string | undefined;
-  /** A silent device was told to switch off, and hasn't confirmed that it did. */
+  /**
+   * The device was told to switch off while it wasn't responding, and hasn't confirmed that it did.
+   */
   readonly isEndUnconfirmed?: boolean;
   /** The current state, if a Pi switched the device to it during a network partition. */
   readonly switchedApart?: Switched | undefined;
@@ -82,7 +92,7 @@ export function afterOfficeEvent<Core extends ControlCore>(core: Core, event: Of
     case "pause-learned":
       return { ...core, sinceMs: Math.max(core.sinceMs, event.sinceMs) };
     case "foreign-run-overruled":
-      // Only a switch keeps track of foreign runs. See `transition.ts`.
+      // Only a switch tracks the runs that this Pi didn't start, so `transition.ts` handles this.
       return core;
   }
 }

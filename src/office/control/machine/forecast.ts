@@ -1,5 +1,11 @@
 // Predicts the next event that will change an actuator's desired state, so that the dashboard can
 // say when heating will start, for example. Like `decide.ts`, this module is pure.
+// - The `policy` is the actuator's settings and rules, and the `facts` are its current
+//   circumstances. `facts.lastedMs` is how long it has been in its present state.
+// - A "run" is a period in which the actuator is on.
+// - A rule's "standing" says how long a reading has been beyond the rule's limits. It is "waiting"
+//   until the rule's delay is over, and then "active".
+// - A "unit" is an air conditioner. It has `isValve` set too, because it also regulates itself.
 
 import type { Switched } from "#base/readings/actuator";
 import { type Kind, unitOf } from "#base/readings/kind";
@@ -43,16 +49,17 @@ export function forecast(present: Situation): NextChange {
   const job = present.policy.kind && { job: present.policy.kind };
   if (present.isAwaitingDevice) return { type: "device-answers", ...job };
 
-  const situation = onceObeyed(present);
+  const situation = situationAfterSwitching(present);
   const { state } = situation.decision;
-  // Without a minimum off time, a new run starts immediately after the maximum run time.
+  // Obeying a decision can reverse it at once. For example, without a minimum off time, a device
+  // that stops at its maximum run time starts again immediately.
   if (state !== present.decision.state) return { ...afterWait(situation, 0), to: state, ...job };
 
   return { ...withRunEnd(predictChange(situation), situation), ...job };
 }
 
 /** Returns the situation as it will be once the device has reached the desired state. */
-function onceObeyed(situation: Situation): Situation {
+function situationAfterSwitching(situation: Situation): Situation {
   const { state, standings } = situation.decision;
   if (state === situation.facts.state) return situation;
 
@@ -72,6 +79,7 @@ function predictChange(situation: Situation): NextChange {
     case "unit":
     case "too-warm":
       return temperatureThreshold(situation, to) ?? { type: "thermostat-changed" };
+    // These three reasons say where a reading is in relation to a rule's limits.
     case "beyond":
       return { ...stoppingThreshold(situation, reason.kind, reason.value), to };
     case "within":
@@ -86,6 +94,7 @@ function predictChange(situation: Situation): NextChange {
     case "limited":
       return afterWait(situation, reason.spanMs - facts.lastedMs);
     case "changeover":
+      // A change between heating and cooling has to wait. The first standing measures that wait.
       return afterWait(situation, CHANGEOVER_MS - (decision.standings[0]?.lastedMs ?? 0));
     case "manual":
     case "at-device":
@@ -100,6 +109,7 @@ function predictChange(situation: Situation): NextChange {
     case "valve":
     case "other-mode":
       return { type: "thermostat-changed" };
+    // These two are about a shared device, such as a boiler.
     case "needed":
       return { type: "no-room-needs-it", to };
     case "not-needed":
@@ -140,8 +150,9 @@ function predictChange(situation: Situation): NextChange {
 }
 
 /**
- * Returns the forecast for a device that the thermostat's mode doesn't use. Closing the window
- * would not start such a device, so that would be the wrong event to predict.
+ * Returns a forecast if the device would stay off even with the window closed, because the
+ * thermostat is off or in another mode. Otherwise, returns undefined, and closing the window is the
+ * event to predict.
  */
 function predictWithWindowClosed(situation: Situation): NextChange | undefined {
   const { thermostat } = situation.facts;
@@ -161,7 +172,8 @@ function withRunEnd(next: NextChange, situation: Situation): NextChange {
 
   const at = timeAfter(situation, runLeftMs);
   if (next.type === "override-ends") {
-    // By default, a manual override ends together with a short maximum run time.
+    // By default, an override lasts just as long as a short maximum run time. We therefore only
+    // predict the end of the run if it comes more than a minute earlier.
     const isCutShort = runLeftMs < overrideLeftMs - MINUTE_MS;
     return isCutShort ? { type: "max-run-time-ends", at, to: "off" } : next;
   }
@@ -300,6 +312,7 @@ function stoppingThreshold(situation: Situation, kind: Kind, value: number): Thr
   const above = Math.min(...limits.map((bounds) => bounds.above - bounds.hysteresis));
   const below = Math.max(...limits.map((bounds) => bounds.below + bounds.hysteresis));
 
+  // A rule for CO₂ above 1,000 ppm with a hysteresis of 100 stops when the value falls below 900.
   return value > above ? threshold(kind, "below", above) : threshold(kind, "above", below);
 }
 

@@ -1,5 +1,11 @@
-// Read-only queries on the state of a switch, such as which fault to show and when the next check
-// is due. `OwnActuator` exposes the results to the rest of the feature.
+// Read-only queries on a `SwitchMachine`, the state of the controller of one plug or relay. They
+// tell, for example, which fault to show and when the next check is due.
+//
+// The machine's main times are `sinceMs` (when the device entered its on or off `state`),
+// `reads.knownMs` (when it last confirmed that state) and `checkedMs` (our last check).
+//
+// Some devices have their own timer, which returns them to their `safe` state unless we keep
+// repeating our command.
 
 import { type Fault, fault, whileMaybeOn } from "#base/problems/fault";
 import { type Millis, SECOND_MS } from "#base/time/time";
@@ -12,7 +18,10 @@ import { AGAIN_MS, REPEAT_MS, TIMER_OVER_MS } from "./timing.ts";
 /** After the relay opens, a plug's meter drops to `OFF_WATTS_MAX` or less within this time. */
 const METER_LAG_MS = 30 * SECOND_MS;
 const OFF_WATTS_MAX = 20;
-/** A readable device must confirm a command, or its first repeat, within this time. */
+/**
+ * A device that can report its state must confirm a command within this time, which is long enough
+ * for the command to be repeated once.
+ */
 const CONFIRM_MS_MAX = REPEAT_MS.min + 15 * SECOND_MS;
 
 /** Returns the device's last report, or undefined if there is no report that can be trusted. */
@@ -27,10 +36,12 @@ export function statusOf({ contact }: SwitchMachine): ActuatorStatus | undefined
 export function mayRun(machine: SwitchMachine, nowMs: Millis): boolean {
   const { device, reads, state } = machine;
   const { last, isEndUnconfirmed } = machine.commands;
+  // A device that reports no state was told to switch off, and hasn't confirmed that it did.
   if (isEndUnconfirmed) return true;
 
   const isStarting = last?.state === "on" && last.awaitsConfirmation;
   if (state === "off" && !isStarting) return false;
+  // The device is on or starting. Without a timer that switches it off, it may run indefinitely.
   if (!device.hasTimer || device.safe === "on") return true;
 
   const lastContactMs = Math.max(reads.knownMs, last?.atMs ?? device.openedMs);
@@ -43,10 +54,16 @@ export function faultOf(machine: SwitchMachine, nowMs: Millis): Fault | undefine
   const failure = failureOf(machine);
   if (failure === undefined) return status?.warning;
 
+  // If the faulty device might still be running, add that warning to the fault's message.
   return status?.state !== "off" && mayRun(machine, nowMs) ? whileMaybeOn(failure) : failure;
 }
 
-/** Returns the whole milliseconds until the next deadline, or infinity if there is none. */
+/**
+ * Returns the whole milliseconds until the next deadline, or infinity if there is none. The
+ * deadlines are the retry after a failure, the end of the maximum run time or minimum off time, the
+ * end of a manual override (`request`), the next repeat of the command, and the expiry of the
+ * device's timer.
+ */
 export function dueInMs(machine: SwitchMachine, moment: Moment): Millis {
   const { nowMs, policy } = moment;
   const { state, sinceMs, contact, commands, request, timerEndsMs } = machine;

@@ -1,14 +1,15 @@
 // The part of the switch state machine that interprets a device's reports. It works out what has
-// happened since the last read, such as a button press, a trip, a restart, or a command from a
-// competing controller.
+// happened since the last read (`reads.knownMs`), such as a button press or a restart.
+// - A "run" is a period in which the device is on, and a "pause" one in which it is off.
+// - A "trip" means that the device's own protection has switched it off.
+// - A "competitor" is a Pi on the other side of a network partition that may control the same
+//   device. A change that it may have made is "foreign".
+// - A button press becomes a manual override (`request`) without an author (`who`). The press is
+//   "doubtful" if a competitor could have caused the change too.
+// - The device's timer returns it to its safe state, unless a Pi keeps renewing that timer.
 //
 // When in doubt, we assume that a run began as early as possible and a pause as late as possible.
-// That way, the safety limits hold whatever really happened.
-//
-// A "run" is a period in which the device is on, and a "pause" one in which it is off. A "trip"
-// means that its own protection has switched it off. A "foreign" change is one that a Pi on the
-// other side of a network partition may have made. `reads.knownMs` is the time of the previous
-// report.
+// That way, the safety limits hold whatever really happened. `NEVER` is Infinity.
 
 import { type Millis, SECOND_MS } from "#base/time/time";
 import type { ActuatorStatus } from "#firmware-bridge/actuators/driver";
@@ -99,8 +100,8 @@ function noteChange(before: SwitchMachine, findings: Findings): SwitchMachine {
   const { isConfirmation, report } = findings;
   const { state } = report.status;
 
-  // A manual override must not switch a device back on after a restart, because the Pi may have
-  // been down for days.
+  // At the first report after this Pi has started, only keep an override that asks for the safe
+  // state. The Pi may have been down for days, and must not switch the device back on.
   const keepsOverride = reads.hasReported || request?.state === device.safe;
 
   const machine: SwitchMachine = {
@@ -163,7 +164,9 @@ function isLikelyByCompetitor(machine: SwitchMachine, { report, watchedMs }: Fin
   // The other Pi may send the safe state once, during its failover.
   if (state === device.safe) return report.competitors.mayFailOver(watchedMs);
 
-  // For a run, we can wait for more evidence. See `noteUnrenewedRun`.
+  // The device has left its safe state. If it reports a timer, `noteUnrenewedRun` can still detect
+  // a press later. And if only a stale reading made us choose the safe state, the other Pi may have
+  // a fresh one.
   return report.status.timerLeftMs !== undefined || stance?.basis === "stale";
 }
 
@@ -178,6 +181,7 @@ function noteSameState(machine: SwitchMachine, findings: Findings): SwitchMachin
     return { ...machine, sinceMs: device.isJustAdded ? nowMs - policy.minOffTimeMs : nowMs };
   }
 
+  // The device is still off, but may have obeyed our "on" and then switched itself off again.
   const mayHaveObeyed =
     commands.last?.awaitsConfirmation === true && findings.mayHaveSwitchedItself;
   const mayHaveRunForCompetitor = findings.isAfterGap && competitors.maySwitchSince(reads.knownMs);
@@ -186,6 +190,7 @@ function noteSameState(machine: SwitchMachine, findings: Findings): SwitchMachin
 
 function noteTrip(machine: SwitchMachine, { protection, isNewTrip }: Findings): SwitchMachine {
   if (protection === undefined) {
+    // A trip stays in effect until a person has reset it, and the device has stopped reporting it.
     return machine.trip.name === "reset" ? { ...machine, trip: NO_TRIP } : machine;
   }
 

@@ -1,8 +1,10 @@
 // The states of the controller of a switch, such as a plug or a relay. `transition.ts` moves
-// between them, and docs/internals/control.md has the diagrams. All times are monotonic.
+// between them, and docs/internals/control.md has the diagrams. All times are monotonic, and
+// `NEVER` stands for a time that isn't set.
 //
 // A "run" is a period in which the device is on, and a "pause" is a period in which it is off. A
-// "trip" means that the device's own protection has switched it off.
+// "trip" means that the device's own protection has switched it off. A "competing controller" is a
+// Pi that controls the same device from the other side of a network partition.
 
 import type { Fault } from "#base/problems/fault";
 import type { Switched } from "#base/readings/actuator";
@@ -60,6 +62,7 @@ export interface DeviceTraits {
   /** The state that the device should fall back to when it can't be controlled. */
   readonly safe: Switched;
   readonly isReadable: boolean;
+  /** Whether the device returns to its safe state by itself when commands stop arriving. */
   readonly hasTimer: boolean;
   /** A newly added device that is found to be off doesn't have to wait for its minimum off time. */
   readonly isJustAdded: boolean;
@@ -67,7 +70,7 @@ export interface DeviceTraits {
   readonly openedMs: Millis;
 }
 
-/** What we have learned from reading the device. */
+/** The facts that we have learned from reading the device. */
 interface Reads {
   /** Whether the device has reported a state to this process. */
   readonly hasReported: boolean;
@@ -88,7 +91,7 @@ interface Command {
   readonly overrideUntilMs: Millis | undefined;
 }
 
-/** What we have sent to the device, and what has become of it. */
+/** The commands that we have sent to the device, and their results. */
 interface Commands {
   /** The last command, even if it failed. */
   readonly last: Command | undefined;

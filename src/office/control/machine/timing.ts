@@ -1,9 +1,12 @@
-// The durations that several parts of the controller depend on. docs/internals/control.md quotes
-// the resulting behaviour, so update that page when you change them.
+// The durations that several parts of an actuator's controller depend on. docs/internals/control.md
+// quotes the resulting behaviour, so update that page when you change them.
 
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 
-/** A device is read, and a failed command is repeated, at the first check after this time. */
+/**
+ * How long the controller waits before it reads a device again, or repeats a failed command. It
+ * then does so at its next check.
+ */
 export const AGAIN_MS = 4 * SECOND_MS;
 
 /** A device that takes longer than this to respond is considered unreachable. */

@@ -1,6 +1,13 @@
 // The transition function of the state machine that controls a switch. It is pure: the time and the
 // device's responses come in as events, and calls to the device go out as effects. `OwnActuator`
 // performs the effects, and `states.ts` defines the states.
+//
+// Only one call is pending at a time. The phase usually goes from "idle" through "reading" to
+// "just-read", then to "switching" if a command is needed, and back to "idle".
+// - A device's "safe" state is the one that it should have while no Pi controls it.
+// - A "run" is a period in which the device is out of its safe state.
+// - A "blind" device reports no state, so we infer its state from our commands.
+// - A "tripped" device was switched off by its built-in protection, for example after an overload.
 
 import type { Fault } from "#base/problems/fault";
 import type { Switched } from "#base/readings/actuator";
@@ -53,6 +60,10 @@ type CommandResult =
 /** The last call has finished, so the device can be released. */
 interface Close {
   readonly type: "close";
+  /**
+   * "as-it-is" leaves the device alone, and "safe" switches it to its safe state. "removed" does
+   * the latter, and also reverts the settings that we changed on the device.
+   */
   readonly how: Parting;
   readonly nowMs: Millis;
 }
@@ -119,8 +130,8 @@ function onCheck(before: SwitchMachine, check: Check): SwitchStep {
 
   // A "foreign" run is one that another Pi may have started against this Pi's decision. Once this
   // Pi wants the run too, the run is no longer foreign.
-  const isAdopted = decided.foreignRun && stanceIn(decided)?.desired !== decided.device.safe;
-  const machine = isAdopted ? { ...decided, foreignRun: undefined } : decided;
+  const wantsForeignRun = decided.foreignRun && stanceIn(decided)?.desired !== decided.device.safe;
+  const machine = wantsForeignRun ? { ...decided, foreignRun: undefined } : decided;
 
   switch (machine.phase.name) {
     case "idle":
@@ -136,10 +147,12 @@ function onCheck(before: SwitchMachine, check: Check): SwitchStep {
 
 /** Infers the parts of the state that the device hasn't reported. A blind device reports none. */
 function withAssumptions(before: SwitchMachine, nowMs: Millis): SwitchMachine {
+  // The device's own timer returns it to its safe state unless a command has renewed the timer.
   const hasTimerEnded = isBlind(before) && nowMs >= before.timerEndsMs;
   const machine = hasTimerEnded ? withAssumedState(before, before.device.safe, nowMs) : before;
 
-  // A pause only starts counting once the device is certainly off.
+  // The minimum off time counts from `sinceMs`. Keep resetting it until the device is certainly
+  // off.
   const isCertain = isBlind(machine) ? machine.commands.sent === "off" : machine.reads.hasReported;
   return machine.state === "off" && !isCertain ? { ...machine, sinceMs: nowMs } : machine;
 }
@@ -160,8 +173,8 @@ function startNextCall(before: SwitchMachine, desired: Switched, check: Check): 
   }
   if (mayCommand) return withoutEffects({ ...machine, phase: IDLE });
 
-  // We only read early if the device is responding. Otherwise we would poll a failing device in a
-  // tight loop.
+  // A due command needs a read first, so that read doesn't wait for `nextReadMs`. This only applies
+  // if the device is responding, or we would poll a failing device in a tight loop.
   const isUrgent = isCommandDue && machine.contact.name === "reporting";
   if (!isUrgent && nowMs < machine.nextReadMs) return withoutEffects(machine);
 
@@ -219,6 +232,7 @@ function onClose(before: SwitchMachine, { how, nowMs }: Close): SwitchStep {
   // A tripped device is left alone, because its safe state might be "on".
   if (how === "as-it-is" || trip.name === "tripped") return { machine, effects: closingEffects };
 
+  // Switch to the safe state. A manual override (`request`) is only kept if it asks for that state.
   const safe = state === device.safe ? machine : withAssumedState(machine, device.safe, nowMs);
   return {
     machine: { ...safe, request: request?.state === device.safe ? request : undefined },

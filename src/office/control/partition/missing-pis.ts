@@ -2,14 +2,19 @@
 // assumes that the other has failed, so both may serve the same network device. The controllers use
 // this information to avoid fighting, and to avoid mistaking a command for a button press.
 //
+// An unreachable Pi counts as "absent" once other Pis should take over its devices (a failover),
+// and as "silent" once its readings no longer count, after `SILENT_MS`.
+//
 // A "freeze" is a period in which this process didn't run, which shows as a gap between two polls.
+// To the other Pis, it looks like a failure.
 
 import { type Millis, SECOND_MS } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
 import { absentNodes, SILENT_MS, silentNodes, unreachedNodes } from "../../nodes/contact.ts";
 
 /**
- * Within this time of reconnecting, a Pi has released a device and its last command has arrived.
+ * A Pi that has reconnected can still affect a device for this long, until it has released the
+ * device and its last command has arrived.
  */
 const RELEASE_MS = 15 * SECOND_MS;
 /** Both sides of a partition complete their failover within this time of each other. */
@@ -69,7 +74,10 @@ export class MissingPis {
     );
   }
 
-  /** Whether we lost Pis during a freeze, and may still wrongly consider them online. */
+  /**
+   * Whether a long freeze has just ended, and some Pi was unreachable at the latest poll. That Pi
+   * may have failed during the freeze without counting as silent yet, so readings can't be trusted.
+   */
   get isWaking(): boolean {
     const { longFreezeEndedMs, lastUnreachableMs, polledMs, context } = this;
     const isStillMissing = lastUnreachableMs === polledMs;

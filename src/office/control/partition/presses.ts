@@ -1,6 +1,10 @@
-// Reconciles button presses after a network partition. During a partition, a Pi can't always tell a
-// press from a competing controller's command, so it marks the override as doubtful. The other Pi's
-// row settles the question once it arrives.
+// Reconciles button presses on an actuator after a network partition.
+//
+// A press overrides the automatic control for a while, and is stored as the controller's `request`.
+// During a partition, however, a Pi on each side may control the same device. If a heater switches
+// by itself, a Pi can't always tell a press from the other Pi's command, so it marks the override
+// as "doubtful". Each Pi publishes a row with what it did and saw, and the other Pi's row settles
+// the question once it arrives.
 
 import { oncePer } from "#base/once-per";
 import { type Millis, SECOND_MS } from "#base/time/time";
@@ -16,15 +20,18 @@ import { OwnValve } from "../own-valve.ts";
 /** A row is considered recent for this long after it arrives. */
 const RECENT_MS = 30 * SECOND_MS;
 
-/** Each handover row is only applied once, so that an override that has ended doesn't come back. */
+/**
+ * Returns the handover rows that a controller has already seen. Each is only applied once, so that
+ * an override that has ended doesn't come back.
+ */
 const comparedRows = oncePer((_: ActuatorControl) => new WeakSet<Entry>());
 
 /**
- * Compares a device's button presses with the rows of Pis that were unreachable.
+ * Updates a controller's override from the rows of Pis that were unreachable.
  *
  * A doubtful press is cancelled if a Pi turns out to have switched the device. An "off" press that
- * only the other side saw is adopted here. `heardWallMs` identifies the last request that this Pi
- * has received.
+ * only the other side saw is taken over. `heardWallMs` is the timestamp of the last manual request
+ * that this Pi has received from a user.
  */
 export function comparePresses(
   { replica, self, clock }: FeatureContext,
@@ -45,12 +52,17 @@ export function comparePresses(
     if (isHandover !== 1 || compared.has(row.entry)) continue;
     compared.add(row.entry);
 
+    // The row must have just arrived from another Pi, and contain an "off" press. Both Pis must
+    // also know the same last request from a user.
     const isRecent = row.origin !== self && nowMs - row.heardMs < RECENT_MS;
     if (!isRecent || pressIn(row.value) !== "off" || heard?.wallMs !== heardWallMs) continue;
 
-    // The other side can't distinguish our command to an air conditioner from the remote control.
+    // If we have switched an air conditioner (`unit`) off, the other Pi may have mistaken our
+    // command for the remote control.
     const isOwnOff = control instanceof OwnValve && control.unit && control.sent === "off";
     if (isOwnOff && request?.isDoubtful === 1) continue;
+
+    // An override on this Pi takes precedence.
     if (control.request !== undefined) continue;
     control.handle({ type: "override-changed", request: restoreMemory(row, clock).request });
   }
@@ -59,20 +71,22 @@ export function comparePresses(
   const { request } = control;
   if (!request?.isDoubtful) return;
 
+  // The override only stores its end, so subtract its duration to get the time of the press.
   const pressedMs = request.untilMs - overrideMs(request.state, maxRunTimeMs);
   const isExplained = rows.some(({ origin, heardMs, value }) => {
-    const isLater = origin !== self && heardMs > pressedMs;
+    const isLaterRowOfOtherPi = origin !== self && heardMs > pressedMs;
     if (control instanceof OwnValve && control.unit) {
       // Another Pi has recorded the same setting of the air conditioner, and not as a press.
       const isSame = value.valve?.unit?.setting === control.unit.setting;
-      return isLater && isSame && pressIn(value) === undefined;
+      return isLaterRowOfOtherPi && isSame && pressIn(value) === undefined;
     }
 
     // Every Pi that serves a valve sends it a setpoint, so any later row explains the change.
-    if (value.valve !== undefined) return isLater;
+    if (value.valve !== undefined) return isLaterRowOfOtherPi;
+
     const isOwn = origin === self && value.isHandover !== 1;
     // `switchedApart` is the state to which the row's Pi switched the device during the partition.
-    return value.switchedApart === request.state && (isLater || isOwn);
+    return value.switchedApart === request.state && (isLaterRowOfOtherPi || isOwn);
   });
   if (isExplained) control.handle({ type: "override-changed", request: undefined });
 }

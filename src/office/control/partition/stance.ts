@@ -1,5 +1,6 @@
-// Classifies how firmly a Pi should hold a decision during a network partition. A competing
-// controller may have readings that this Pi is missing, and it is then better to give way to it.
+// Classifies how firmly a Pi should hold its decision to switch a device on or off. During a
+// network partition, a Pi on the other side may control the same device. That Pi may have readings
+// that this one is missing, and it is then better to give way to it.
 
 import type { Switched } from "#base/readings/actuator";
 import type { Decision } from "../decide.ts";
@@ -10,17 +11,18 @@ export interface Stance {
   readonly desired: Switched;
   /**
    * The basis of the decision.
-   *
-   * - "binding": a manual override, a trip, the maximum run time or an opposite device, so no other
-   *   Pi can know better.
-   * - "informed": fresh readings.
+   * - "binding": no other Pi can know better. There is a manual override, the device's protection
+   *   has tripped, the maximum run time is reached, or an opposite device (such as a cooler in a
+   *   heater's room) may be running.
+   * - "informed": the readings are fresh.
    * - "lacking": a reading of the room is missing or stale.
-   * - "stale": a stale reading is the only reason for the safe state.
+   * - "stale": the device is only in its safe state because a reading is stale.
    */
   readonly basis: "binding" | "informed" | "lacking" | "stale";
 }
 
 export function decideStance(facts: ControlFacts, { state, reason }: Decision): Stance {
+  // If only a minimum time is keeping the device in its state, we really want the other state.
   const isDelayed = reason.type === "min-run-time" || reason.type === "min-off-time";
   const other = state === "on" ? "off" : "on";
   const desired = isDelayed ? other : state;

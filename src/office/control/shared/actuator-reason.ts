@@ -1,5 +1,6 @@
-// Defines the reasons that `decide` can give, and turns them into sentences. It lives in `shared/`
-// so that the dashboard can explain a reason in the reader's own language and units.
+// Defines the reasons why an actuator is on or off, and turns them into sentences. `../decide.ts`
+// chooses the reason. This file lives in `shared/` so that the dashboard can explain a reason in
+// the reader's own language and units.
 
 import type { Catalogues } from "#base/language/catalogues";
 import type { LanguageCode } from "#base/language/languages";
@@ -54,20 +55,32 @@ export type Reason =
   | { readonly type: "window" | "thermostat-off" | "other-mode" | "not-needed" | "left-alone" }
   /** A shared device, such as a boiler, is running for this room. */
   | { readonly type: "needed"; readonly room: string }
-  /** Heating is waiting for cooling to stop, or the other way round. */
+  /**
+   * Heating and cooling must not overlap. The device is waiting because the opposite device is on,
+   * because that device is unreachable and may be on, or for a short pause ("changeover").
+   */
   | { readonly type: "opposite" | "opposite-unknown" | "changeover" }
   /** A value hasn't been beyond a rule's limits for long enough, or frost protection is active. */
   | { readonly type: "waiting" | "frost"; readonly kind: Kind; readonly value: number }
   /** A rule without limits applies. */
   | { readonly type: "rule" }
+  /**
+   * No rule applies: it is outside the rule's hours, the room has the wrong occupancy, the time or
+   * the occupancy is unknown, or the device has no rule at all.
+   */
   | { readonly type: "hours" | "occupied" | "empty" | "no-clock" | "no-occupancy" | "no-rule" }
+  /** The target or reading that the decision needs is missing or unusable. */
   | {
       readonly type: "no-target" | "no-reading" | "stale" | "simulated";
       readonly kind: Kind;
     }
   | { readonly type: "max-run-time"; readonly runMs: Millis }
+  /** "limited" means that a heater ran without warming its room, and now pauses after each run. */
   | { readonly type: "min-run-time" | "min-off-time" | "limited"; readonly spanMs: Millis }
-  /** These only occur in views. The actuator's Pi is offline, or hasn't responded yet. */
+  /**
+   * These aren't decisions, but are shown in place of one. The actuator's Pi is offline, or was
+   * "asked" to switch and hasn't responded yet.
+   */
   | { readonly type: "offline" | "asked"; readonly node_name: string };
 
 /** Formats the values in a reason, for example to show temperatures in °F. */

@@ -1,7 +1,9 @@
-// Decides when a setpoint is sent, repeated or held back. Every command drains a valve's battery or
-// makes an air conditioner beep, so we send as few as possible.
+// Decides when a setpoint is sent to a radiator valve or an air conditioner (a "unit"). Every
+// command drains a valve's battery or makes a unit beep, so we send as few as possible.
 //
-// A "unit" is an air conditioner. `states.ts` describes the fields of a `Command`.
+// A `ValveMachine` is the immutable state that we keep for one such device (see `states.ts`). Its
+// `command` is "unconfirmed", and is repeated, until the device reports the setpoint. It is then
+// "confirmed".
 
 import type { Switched } from "#base/readings/actuator";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
@@ -28,7 +30,8 @@ export function planCommand(before: ValveMachine, report: ValveStatus, nowMs: Mi
   const command = commandFor(before, setpoint, nowMs);
   const to = stateAt(before, setpoint, report);
 
-  // A run counts from the command, but a pause only counts from its confirmation.
+  // The device counts as "on" as soon as we want it to run. It only counts as "off" once it has
+  // confirmed that, so that change isn't recorded here.
   const machine = to === "on" ? withState(before, to, nowMs) : before;
   return {
     machine: { ...machine, command },
@@ -36,7 +39,10 @@ export function planCommand(before: ValveMachine, report: ValveStatus, nowMs: Mi
   };
 }
 
-/** Remembers a unit's command, so that its effect isn't mistaken for the remote control. */
+/**
+ * Records that a command is being sent to a unit. When the unit reports the new setting, we then
+ * don't assume that someone has used its remote control.
+ */
 export function withCommandStarted(
   machine: ValveMachine,
   setpoint: Setpoint,
@@ -71,6 +77,9 @@ function commandFor(machine: ValveMachine, setpoint: Setpoint, nowMs: Millis): C
   const { command, differsSinceMs } = machine;
   if (command.name !== "none" && command.setpoint === setpoint) return command;
 
+  // `differsSinceMs` is undefined if the device already has the setpoint. The command hasn't been
+  // sent yet, so `sentMs` is -Infinity. It also remembers the previous setpoint, which may still
+  // reach the device (`overtaken`), or which the device may report once more (`former`).
   return {
     name: differsSinceMs === undefined ? "confirmed" : "unconfirmed",
     setpoint,

@@ -1,4 +1,9 @@
-// Answers questions about the state of a valve or an air conditioner, without changing it.
+// Answers questions about the state machine that controls a radiator valve or an air conditioner (a
+// "unit"), without changing it. `states.ts` describes all of its fields. The main ones here are:
+// - `contact` is the outcome of the last call to the device.
+// - `state` says whether the device is allowed to run, and the contact's `status` whether it does.
+// - `desired` is the setpoint that we want, or undefined while the device's own setting applies.
+// - `checkedMs` is the time of the last decision (a "check"), and serves as the current time.
 
 import { type Fault, fault } from "#base/problems/fault";
 import { UNIT_MODES } from "#base/readings/actuator";
@@ -9,7 +14,7 @@ import { NEVER } from "../machine/core.ts";
 import { settledSetting } from "./remote-watch.ts";
 import { pendingCall, type ValveMachine } from "./states.ts";
 
-/** A sleeping valve responds within this time. */
+/** A valve sleeps to save its battery, but should confirm a new setpoint within this time. */
 export const SLEEP_MS_MAX = 10 * MINUTE_MS;
 
 export function reportOf({ contact }: ValveMachine): ValveStatus | undefined {
@@ -37,6 +42,7 @@ export function mayRun(machine: ValveMachine): boolean {
 export function failureOf(machine: ValveMachine): Fault | undefined {
   if (machine.contact.name === "unreachable") return machine.contact.fault;
 
+  // While a command is being sent again, keep showing the fault of the previous attempt.
   const call = pendingCall(machine);
   return call?.name === "setting" ? call.formerFault : undefined;
 }
@@ -45,24 +51,31 @@ export function failureOf(machine: ValveMachine): Fault | undefined {
 export function faultOf(machine: ValveMachine): Fault | undefined {
   const { device, desired, checkedMs, differsSinceMs = checkedMs } = machine;
 
-  // A valve in the wrong mode confirms nothing, so its warning explains the later faults.
+  // The device's warning, for example about a wrong mode, comes before the faults below, because it
+  // is the reason why the device doesn't confirm our setpoint.
   const warning = desired === undefined ? undefined : reportOf(machine)?.warning;
   const cause = failureOf(machine) ?? warning;
   if (cause !== undefined) return cause;
 
-  const isLate = checkedMs - differsSinceMs > SLEEP_MS_MAX;
-  if (device.type === "unit") return isLate ? fault("unit-unconfirmed") : undefined;
-  if (isLate) return fault("valve-unconfirmed");
+  const isConfirmationOverdue = checkedMs - differsSinceMs > SLEEP_MS_MAX;
+  if (device.type === "unit") return isConfirmationOverdue ? fault("unit-unconfirmed") : undefined;
+  if (isConfirmationOverdue) return fault("valve-unconfirmed");
   // If the room stays far from its target, `side` names the fault: too cold or too warm.
   return device.watch.name === "stuck" ? fault(device.watch.side) : undefined;
 }
 
-/** Returns the time until an extra check is needed to confirm a command, or else infinity. */
+/**
+ * Returns the time until an extra check is needed, or infinity if the regular checks are enough. A
+ * read that is due within a second, as after a command, needs such an extra check.
+ */
 export function dueInMs({ phase, nextReadMs, checkedMs }: ValveMachine): Millis {
   return phase.name === "idle" && nextReadMs - checkedMs <= SECOND_MS ? SECOND_MS : NEVER;
 }
 
-/** Returns what the next Pi needs in order to resume an air conditioner. Undefined for a valve. */
+/**
+ * Returns what another Pi needs in order to take over an air conditioner, or undefined for a valve.
+ * `job` is heating or cooling, and `shift` is our correction of the setpoint.
+ */
 export function unitRecordOf(machine: ValveMachine): UnitRecord | undefined {
   const { device, job, shift } = machine;
   if (device.type === "valve") return undefined;

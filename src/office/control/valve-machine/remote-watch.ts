@@ -8,8 +8,11 @@ import type { ClimateJob, ValveStatus } from "#firmware-bridge/actuators/driver"
 const CONFIRM_MS = 20 * SECOND_MS;
 const MODE_NAME_LENGTH_MAX = 16;
 
+/** The state for detecting that someone has used an air conditioner's remote control. */
 export interface RemoteWatch {
-  /** The last setting that the unit reported to this Pi or to the previous one. */
+  /**
+   * The last setting that the unit reported, possibly to the Pi that controlled it before this one.
+   */
   readonly seen: string | undefined;
   /** The last two commands, newest first, until the unit confirms the newer one. */
   readonly unconfirmed: readonly string[];
@@ -48,12 +51,13 @@ export function noteSetting(
   setting: string,
   nowMs: Millis,
 ): { readonly remote: RemoteWatch; readonly isForeign: boolean } {
-  const isRecent = unconfirmed.length > 0 && nowMs < sentMs + CONFIRM_MS;
-  const isForeign = setting !== seen && !isRecent && !unconfirmed.includes(setting);
+  const hasRecentCommand = unconfirmed.length > 0 && nowMs < sentMs + CONFIRM_MS;
+  const isForeign = setting !== seen && !hasRecentCommand && !unconfirmed.includes(setting);
 
-  // If the unit already had the newest command's setting, an earlier command may still arrive and
-  // change it. In that case, the report only counts as a confirmation after `CONFIRM_MS`.
-  const isConfirmed = setting === unconfirmed[0] && (setting !== seen || !isRecent);
+  // Suppose that the unit is at 24, and we send 22 and then 24. A report of 24 may predate both
+  // commands, so that 22 is still to come. An unchanged setting therefore only counts as a
+  // confirmation after `CONFIRM_MS`.
+  const isConfirmed = setting === unconfirmed[0] && (setting !== seen || !hasRecentCommand);
   const remaining = isForeign || isConfirmed ? [] : unconfirmed;
   return { remote: { seen: setting, unconfirmed: remaining, sentMs }, isForeign };
 }

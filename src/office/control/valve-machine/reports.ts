@@ -1,9 +1,12 @@
 // Interprets a device's report. It may confirm our command, or show that a person has used the
-// valve's knob or the air conditioner's remote control.
-//
-// Each report is first attributed to a cause, and then compared with the setpoint that we want. A
-// "unit" is an air conditioner. `machine.desired` is undefined while the device's own setting is in
-// effect, and an override without an author (`who`) was made on the device.
+// valve's knob or the air conditioner's remote control. Each report is first attributed to a cause,
+// and then compared with the setpoint that we want.
+// - A "unit" is an air conditioner. Its "setting" is its mode and setpoint, as one string.
+// - `machine.request` is the manual override. If it has no author (`who`), it was made on the
+//   device.
+// - `machine.desired` is our setpoint, or undefined while the device's own setting is in effect.
+// - `machine.differsSinceMs` is only set while the device's setpoint differs from ours.
+// - `report.isByProgram` means that the device's schedule or a command may have set the setpoint.
 
 import type { Switched } from "#base/readings/actuator";
 import { HOUR_MS, type Millis, SECOND_MS } from "#base/time/time";
@@ -31,7 +34,7 @@ interface Answer {
   readonly askedMs: Millis;
 }
 
-/** Returns the state after a successful read. The phase is left to the caller. */
+/** Returns the state after a successful read. The caller must update `phase` itself. */
 export function afterReport(machine: ValveMachine, answer: Answer): ValveMachine {
   const { device } = machine;
   if (device.type === "unit") return afterUnitReport(machine, device, answer);
@@ -66,12 +69,14 @@ function isOpen({ mode, setpoint, nearest }: ValveStatus, frost: number): boolea
 
 /** Starts, updates or ends the manual override of a valve's knob. */
 function followKnob(machine: ValveMachine, state: Switched, answer: Answer): ValveMachine {
-  // A valve can report its schedule's setpoint before it reports the preset. In that case, we have
-  // mistaken the change for a turn of the knob.
+  // A valve can report a setpoint before it reports that its schedule chose it. We will have
+  // mistaken that for a turn of the knob, so end the override.
   if (answer.report.isByProgram) return withoutDeviceOverride(machine);
   if (wasKnobTurned(machine, answer)) return withDeviceOverride(machine, state, answer);
   if (machine.desired !== undefined) return machine;
 
+  // The knob's setting is still in effect, so drop our command, and keep the override's state
+  // current.
   const { request } = machine;
   const isUpdated = request !== undefined && answer.report.setpoint !== undefined;
   return { ...machine, command: NO_COMMAND, request: isUpdated ? { ...request, state } : request };
@@ -84,7 +89,8 @@ function wasKnobTurned(machine: ValveMachine, answer: Answer): boolean {
   if (command.name !== "confirmed" || report.setpoint === undefined) return false;
   if (wasJustFrozen(answer)) return false;
 
-  // A valve that was asleep may still report the setpoint of the previous command.
+  // A valve that was asleep may still report the setpoint of the previous command. That setpoint is
+  // in `former` if the valve had confirmed it, and otherwise in `overtaken`.
   const isRecent = askedMs < command.firstMs + SLEEP_MS_MAX;
   const earlier = isRecent ? [command.overtaken, command.former] : [];
   return ![command.setpoint, ...earlier].some((setpoint) =>
@@ -101,7 +107,8 @@ function forgetFormerSetpoint(machine: ValveMachine, report: ValveStatus): Valve
 
 function valveStatus(machine: ValveMachine, report: ValveStatus): ActuatorStatus | undefined {
   const { mode, battery, isHeating = isOpen(report, machine.frost) } = report;
-  // In some modes a valve is fully open, whatever its setpoint and its thermometer say.
+  // The status is unknown, because in these modes a valve may be fully open, whatever its setpoint
+  // and its thermometer say.
   if (!isHeating && (mode === "unknown" || mode === "wrong")) return undefined;
 
   const setpoint = machine.differsSinceMs === undefined ? report.setpoint : undefined;
@@ -146,11 +153,13 @@ function followRemote(
   answer: Answer,
 ): ValveMachine {
   const { request, desired } = machine;
+  // `isInterrupted` means that the unit's previous Pi left a command unconfirmed.
   const mayBeCommand = answer.report.isByProgram || unit.isInterrupted || wasJustFrozen(answer);
   if (!mayBeCommand && !reportsSetpoint(machine, answer.report, desired)) {
     return withDeviceOverride(machine, state, answer);
   }
 
+  // Don't start an override. If one was already made on the device, keep its state current.
   if (request === undefined || request.who !== undefined) return machine;
   return { ...machine, request: { ...request, state } };
 }
@@ -195,6 +204,7 @@ function reportsSetpoint(
 
 /** Leaves the device alone for an hour, because a person has changed its setting. */
 function withDeviceOverride(machine: ValveMachine, state: Switched, answer: Answer): ValveMachine {
+  // During a network partition, the "person" may really have been another Pi.
   const isDoubtful = answer.competitors.maySwitchSince(answer.askedMs);
   const request = { state, untilMs: answer.askedMs + HOUR_MS, isDoubtful };
   return { ...machine, request, desired: undefined };

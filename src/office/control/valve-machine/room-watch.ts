@@ -22,8 +22,11 @@ export type RoomWatch =
       /** A room that is "far" from its target becomes "stuck" after two hours without a gain. */
       readonly name: "far" | "stuck";
       readonly side: Deviation;
-      /** The time of the last gain, and the worst temperature since, negated in a warm room. */
+      /** When the room last gained, or else when it was first found to be far from its target. */
       readonly sinceMs: Millis;
+      /**
+       * The worst temperature since then. It is negated in a warm room, so lower is always worse.
+       */
       readonly worst: number;
     };
 
@@ -36,8 +39,10 @@ export function watchRoom(
   comfort: number,
   nowMs: Millis,
 ): RoomWatch {
+  // Without a reading, NaN fails every comparison, so the room counts as near its target.
   const temperature = room.temperature ?? room.valve?.temperature ?? Number.NaN;
-  // A cold room's problem isn't solved just because its target drops in the evening.
+  // A room that is stuck at 16 °C isn't fixed when its target drops to 17 °C in the evening. So we
+  // keep comparing it with at least the comfort temperature.
   const isCold = watch.name === "stuck" && watch.side === "valve-room-cold";
   const target = isCold && room.target !== undefined ? Math.max(room.target, comfort) : room.target;
   const side = findDeviation({ ...room, target }, temperature, comfort);
@@ -57,7 +62,8 @@ export function watchRoom(
 function findDeviation({ target, valve }: ValveRoom, temperature: number, comfort: number) {
   if (target !== undefined && temperature <= target - FAR_DEGC.below) return "valve-room-cold";
 
-  // A room needs days to fall to its eco temperature, so the comfort temperature counts too.
+  // A room needs days to fall to a low eco target. So it only counts as too warm if it is far above
+  // the comfort temperature as well.
   const isWarm = temperature >= Math.max(target ?? comfort, comfort) + FAR_DEGC.above;
   // Without a target, a warm room with a cold radiator is just summer.
   const isHeated = Number(valve?.temperature) >= temperature + RADIATOR_WARMTH;

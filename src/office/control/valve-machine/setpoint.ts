@@ -1,7 +1,9 @@
-// Turns a decision into the setpoint that the device should have, by adding the shift to it.
+// Works out the setpoint that a radiator valve or an air conditioner (a "unit") should have.
 //
-// The "shift" is a correction that makes the device follow the room's thermometer instead of its
-// own (see `shift.ts`). A "unit" is an air conditioner.
+// A "shift" is added to the decided setpoint, so that the device follows the room's thermometer
+// instead of its own (see `shift.ts`). For example, a valve beside a hot radiator may need a
+// setpoint of 23 °C to bring the room to 21 °C. The sum is stored in `desired`, which is undefined
+// while a setting made on the device itself is in effect.
 
 import type { Millis } from "#base/time/time";
 import { type Decision, frostSetpoint } from "../decide.ts";
@@ -32,11 +34,14 @@ export function decideSetpoint(
   };
   const shifted = applyShift(followRoom(decided, room, policy), decision);
 
-  // Frost protection, an open window and cooling all cancel an override made on the device.
+  // Someone may have turned the device's knob. If we have a desired setpoint all the same, then
+  // frost protection, an open window or cooling has overruled them, so their override ends. It also
+  // ends if a unit is "left-alone", which means that no thermostat controls it yet.
   const isOverruled = shifted.desired !== undefined || reason.type === "left-alone";
   const machine = isOverruled ? withoutDeviceOverride(shifted) : shifted;
   if (machine.desired === before.desired) return machine;
 
+  // The device hasn't confirmed the new setpoint yet, so make a read due at once.
   return { ...withoutConfirmedSetpoint(machine), nextReadMs: nowMs };
 }
 
@@ -71,6 +76,8 @@ function applyShift(machine: ValveMachine, { state, setpoint }: Decision): Valve
     return { ...machine, desired, appliedShift: shift.degC };
   }
 
+  // Limit a negative shift. With a setpoint of 8 °C and frost protection at 7 °C, a shift of -3
+  // becomes -1.
   const appliedShift = Math.max(shift.degC, Math.min(0, frost - setpoint));
   return { ...machine, desired: setpoint + appliedShift, appliedShift };
 }

@@ -1,5 +1,7 @@
-// A valve measures the temperature next to its radiator, and an air conditioner at its air intake.
-// We add a "shift" to their setpoints, so that they follow the room's thermometer instead.
+// A valve measures the temperature next to its radiator, and an air conditioner (a "unit") at its
+// air intake. We add a "shift" to their setpoints, so that they follow the room's thermometer
+// instead. For example, if a valve reads 24 °C in a room at 21 °C, the shift is 3, and a target of
+// 21 °C is sent as 24 °C.
 
 import { MINUTE_MS, type Millis } from "#base/time/time";
 import type { ClimateJob } from "#firmware-bridge/actuators/driver";
@@ -24,7 +26,7 @@ export interface ValveRoom {
   /** Undefined if the thermostat does not ask the valve to keep a temperature. */
   readonly target: number | undefined;
   readonly temperature: number | undefined;
-  /** The device's own report, or undefined if there is none. */
+  /** The report of the valve or air conditioner itself, or undefined if there is none. */
   readonly valve:
     | { readonly temperature: number | undefined; readonly isHeating: boolean | undefined }
     | undefined;
@@ -40,7 +42,7 @@ export interface Shift {
 
 export const NO_SHIFT: Shift = { degC: 0, changedMs: -Infinity, measuredMs: -Infinity };
 
-/** Returns a valve's shift after a check. Without the room's temperature, it ends immediately. */
+/** Returns a valve's next shift. Without the room's temperature, it returns to 0 immediately. */
 export function adjustValveShift(shift: Shift, room: ValveRoom, nowMs: Millis): Shift {
   const { target, temperature, valve } = room;
   if (temperature === undefined) return changeShift(shift, 0, nowMs);
@@ -58,8 +60,9 @@ export function adjustValveShift(shift: Shift, room: ValveRoom, nowMs: Millis): 
     );
   }
 
-  // Without the valve's temperature, move the shift gradually. A closed valve can't cool the room,
-  // so lowering its setpoint further would only delay the heating on the next morning.
+  // Without the valve's temperature, move the shift by up to 1 °C at a time. While the valve is
+  // closed, don't push the shift below 0, or further below it. That couldn't cool the room, and
+  // would only delay the heating on the next morning.
   const lowest = valve.isHeating ? -SHIFT_MAX : Math.min(shift.degC, 0);
   return changeShift(
     shift,
@@ -68,7 +71,10 @@ export function adjustValveShift(shift: Shift, room: ValveRoom, nowMs: Millis): 
   );
 }
 
-/** Returns a unit's shift after a check. It outlasts a short silence of the room's thermometer. */
+/**
+ * Returns an air conditioner's next shift. Without the room's temperature, it only returns to 0
+ * after `UNIT_HOLD_MS`.
+ */
 export function adjustUnitShift(
   before: Shift,
   room: ValveRoom,

@@ -2,7 +2,10 @@
 // themselves, so instead of switching them, we send a setpoint and repeat it until it is confirmed.
 // `transition.ts` moves between the states, and docs/internals/control.md describes them.
 //
-// In this folder, a "unit" is an air conditioner. Temperatures are in °C, and times are monotonic.
+// In this folder, a "unit" is an air conditioner. A "shift" is a correction that we add to the
+// setpoint, so that the device follows the room's thermometer instead of its own. A `request` is a
+// person's manual override, and a "trip" means that the device's own protection has switched it
+// off. Temperatures are in °C, and times are monotonic.
 
 import type { Fault } from "#base/problems/fault";
 import type { Switched } from "#base/readings/actuator";
@@ -70,14 +73,19 @@ export const NO_COMMAND = { name: "none" } as const;
 /** The state that only a radiator valve has. */
 interface Valve {
   readonly type: "valve";
+  /** Notices a room that stays far from its target, which suggests that the valve is stuck. */
   readonly watch: RoomWatch;
 }
 
 /** The state that only an air conditioner has. */
 export interface AirConditioner {
   readonly type: "unit";
+  /** Tells changes made with the remote control from the effects of our own commands. */
   readonly remote: RemoteWatch;
-  /** The previous Pi left a command unconfirmed, which may explain the first report. */
+  /**
+   * The previous Pi left a command unconfirmed. If the unit's first report shows a new setting,
+   * that command may be the cause.
+   */
   readonly isInterrupted: boolean;
   /** When the unit last reported a setting, or else when it was opened. */
   readonly reportedMs: Millis;
@@ -101,19 +109,25 @@ export interface ValveMachine extends ControlCore {
   readonly appliedShift: number;
   /** The frost protection temperature at the last check. */
   readonly frost: number;
+  /** Whether the device is used for heating or for cooling. */
   readonly job: ClimateJob;
   /** The state in the last command that was sent without an error. */
   readonly sent: Switched | undefined;
   readonly nextReadMs: Millis;
 }
 
-/** Returns the initial state. `former` and `row` come from an earlier process or another Pi. */
+/**
+ * Returns the initial state. After a restart or a failover, `row` is the device's last replicated
+ * row, and `former` is the state to resume from.
+ */
 export function initialMachine(
   type: ValveMachine["device"]["type"],
   nowMs: Millis,
   former?: ActuatorMemory,
   row?: ActuatorRecord,
 ): ValveMachine {
+  // Only an air conditioner's row has this part. Its `setting` is missing while a command is on its
+  // way.
   const unitRow = row?.valve?.unit;
   const sent = unitRow && row?.sent;
   const unit: AirConditioner = {
@@ -151,12 +165,15 @@ export function pendingCall({ phase }: ValveMachine): PendingCall | undefined {
   return phase.name === "reading" || phase.name === "setting" ? phase : undefined;
 }
 
-/** Starts a run or a pause, unless the device is already in that state. */
+/** Sets the state to "on" or "off". `sinceMs` only restarts if that is a change. */
 export function withState(machine: ValveMachine, state: Switched, nowMs: Millis): ValveMachine {
   return state === machine.state ? machine : { ...machine, state, sinceMs: nowMs };
 }
 
-/** Ends a manual override that was made with the device's knob or remote control. */
+/**
+ * Ends a manual override that was made with the device's knob or remote control. Such an override
+ * has no author (`who`).
+ */
 export function withoutDeviceOverride(machine: ValveMachine): ValveMachine {
   return machine.request?.who === undefined ? { ...machine, request: undefined } : machine;
 }

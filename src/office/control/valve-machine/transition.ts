@@ -2,7 +2,12 @@
 // conditioner. It is pure: the time and the device's responses come in as events, and calls to the
 // device go out as effects. `OwnValve` performs the effects, and `states.ts` defines the states.
 //
-// The "shift" is a correction of the setpoint, which makes it follow the room's thermometer.
+// In the phase "idle", a check decides on a setpoint, and every few seconds starts "reading" the
+// device. If a command is due after that read, the phase "setting" sends it. The machine then
+// returns to "idle". When this Pi gives the device up, it goes through "closing" to "closed".
+//
+// The device regulates itself with its own thermometer. The "shift" is a correction that we add to
+// its setpoint, so that the room's thermometer reaches the target instead.
 
 import type { Fault } from "#base/problems/fault";
 import { type Millis, SECOND_MS } from "#base/time/time";
@@ -30,6 +35,7 @@ type ReadResult =
   | {
       readonly type: "read-answered";
       readonly report: ValveStatus;
+      /** Tells whether other Pis may be controlling the device too, as in a network partition. */
       readonly competitors: Competitors;
       readonly nowMs: Millis;
     }
@@ -94,6 +100,7 @@ export function transition(machine: ValveMachine, event: ValveEvent): ValveStep 
     case "close":
       return onClose(machine, event);
     default:
+      // Events from people and other Pis, such as a manual override, take effect at the next check.
       return withoutEffects(afterOfficeEvent(machine, event));
   }
 }
@@ -116,14 +123,17 @@ function onReadResult(before: ValveMachine, result: ReadResult): ValveStep {
 
   const { askedMs } = call;
   const { report, competitors, nowMs } = result;
-  const informed = afterReport(before, { report, competitors, askedMs });
-  if (before.phase.name === "closing") return endCall(informed);
-  if (needsNewDecision(before, report)) return endCall({ ...informed, nextReadMs: askedMs });
+  const withReport = afterReport(before, { report, competitors, askedMs });
+  if (before.phase.name === "closing") return endCall(withReport);
+  // An air conditioner has reported a setting that the last decision didn't know, perhaps from its
+  // remote control. Send nothing, but decide and read again immediately.
+  if (needsNewDecision(before, report)) return endCall({ ...withReport, nextReadMs: askedMs });
 
-  const { machine, due } = planCommand(informed, report, askedMs);
-  if (due === undefined) return endCall(machine);
+  const { machine, due: dueCommand } = planCommand(withReport, report, askedMs);
+  if (dueCommand === undefined) return endCall(machine);
 
-  const { setpoint, to } = due;
+  const { setpoint, to } = dueCommand;
+  // `to` is the state, on or off, that the command stands for.
   const phase = { name: "setting", askedMs, to, formerFault: failureOf(before) } as const;
   return {
     machine: { ...withCommandStarted(machine, setpoint, nowMs), phase },
@@ -151,7 +161,7 @@ function onStop(machine: ValveMachine): ValveStep {
   return withoutEffects({ ...machine, phase: { name: "closing", pending: pendingCall(machine) } });
 }
 
-/** The device keeps its setpoint, which is better than leaving the room cold. */
+/** Disconnects. The device keeps its setpoint, which is better than leaving the room cold. */
 function onClose(before: ValveMachine, { how }: Close): ValveStep {
   const { phase, desired, appliedShift, job } = before;
   if (phase.name !== "closing" || phase.pending !== undefined) return withoutEffects(before);
@@ -160,7 +170,8 @@ function onClose(before: ValveMachine, { how }: Close): ValveStep {
   const isShifted = typeof desired === "number" && appliedShift !== 0;
   if (how !== "removed" || !isShifted) return { machine, effects: [{ type: "disconnect" }] };
 
-  // Nothing else would ever take the shift off a removed device.
+  // No Pi will control a removed device again, so it would keep our correction forever. Send it the
+  // setpoint without the shift.
   const setpoint = desired - appliedShift;
   return { machine, effects: [{ type: "set", setpoint, job }, { type: "disconnect" }] };
 }

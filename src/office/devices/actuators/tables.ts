@@ -54,7 +54,10 @@ const switchEventFields = {
   /** The sequence number of the change, starting at 1. */
   number: uint(8),
 };
-/** The stored form of a switch event. See `control/switch-event.ts`. */
+/**
+ * A switch event stores the inputs and the result of a decision, so that any Pi can recompute its
+ * reason. See `control/switch-event.ts`.
+ */
 export const switchEventRecord = record(switchEventFields);
 export type SwitchEventRecord = RecordOf<typeof switchEventFields>;
 
@@ -64,7 +67,10 @@ const unitFields = {
   mode: optional(oneOf(2, UNIT_MODES)),
   /** The last reported setting, as text. It is missing while a command is on its way. */
   setting: optional(text(3, WORD_BYTES_MAX)),
-  /** The shift of the setpoint in °C. It is stored as text because it can be negative. */
+  /**
+   * The °C added to the setpoint, so that the unit follows the room's thermometer instead of its
+   * own. It is stored as text because it can be negative.
+   */
   shift: text(4, WORD_BYTES_MAX),
 };
 /** The part of an actuator's row that only an air conditioner has. */
@@ -119,7 +125,10 @@ const actuatorFields = {
   ),
   /** Set if the device isn't in its safe state, and would stay that way if its Pi failed. */
   stays: optional(uint(12, 1)),
-  /** The last request that the serving Pi has received. See `control/last-request.ts`. */
+  /**
+   * The last request for a manual override that the serving Pi has received. See
+   * `control/last-request.ts`.
+   */
   heard: optional(
     nested(
       13,
@@ -131,7 +140,10 @@ const actuatorFields = {
         ageMs: uint(3, OVERRIDE_MS_MAX),
         /** Set if the request hasn't expired, but arrived too late or was ended early. */
         isLost: optional(uint(4, 1)),
-        /** The thermostat's mode choice at the device's last read. See `lastModeChoice`. */
+        /**
+         * Identifies the last choice of a thermostat mode, as of the device's last read. It changes
+         * whenever someone chooses a mode.
+         */
         modeId: optional(text(5, WORD_BYTES_MAX)),
       }),
     ),
@@ -140,9 +152,15 @@ const actuatorFields = {
   claim: optional(uint(20, CLAIMS.frost)),
   /** Set if the device is on, or might be on. */
   mayRun: optional(uint(21, 1)),
-  /** For a heater, the room's temperature when the run began, in 0.01 K. See `RunLimit`. */
+  /**
+   * For a heater whose room has been far too cold since it was switched on, the room's temperature
+   * at that moment, in 0.01 K.
+   */
   coldRunFrom: optional(uint(30)),
-  /** For a limited heater, the temperature at which the limit is lifted, in 0.01 K. */
+  /**
+   * A heater is "limited" if its room got no warmer during its maximum run time (see `RunLimit`).
+   * This is the temperature at which the limit is lifted, in 0.01 K.
+   */
   limitedUntil: optional(uint(31)),
   /** For a valve, whether it reports that it is heating, and its confirmed setpoint in 0.01 °C. */
   valve: optional(

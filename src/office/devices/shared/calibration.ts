@@ -1,4 +1,6 @@
-// Computes a sensor's new settings when someone calibrates it, or chooses which channel to use.
+// Computes a sensor's new settings when someone calibrates it, or chooses which channel to use. A
+// channel is one of a device's values. For example, a board with two thermometers has two channels
+// of the kind `temperature`.
 
 import type { DeviceSettings } from "../schemas.ts";
 
@@ -21,6 +23,7 @@ export function calibrated(
   channel: string,
   { shown, reference }: { readonly shown: number; readonly reference: number },
 ): DeviceSettings {
+  // `shown` already includes the old offset, so add the remaining difference to that.
   const offset = (settings.offsets?.[channel] ?? 0) + reference - shown;
   const rounded = Number(offset.toFixed(OFFSET_DECIMALS));
   return { ...settings, offsets: { ...settings.offsets, [channel]: rounded } };

@@ -1,5 +1,8 @@
 // Decides whether a sensor counts for its room. A sensor that doesn't count, such as a probe in a
 // fridge, is shown and recorded under its own name, but has no effect on anything about the room.
+//
+// A "channel" is one of a device's values. Its name is `KIND`, such as `temperature`, or
+// `PART.KIND`, such as `probe.temperature`, if it comes from one part of the device.
 
 import { isRoomKind, type Kind } from "#base/readings/kind";
 import { channelOf } from "./device-id.ts";
@@ -13,7 +16,10 @@ type ChannelCounting = boolean | "unconfirmed";
  */
 export type Counting = boolean | Readonly<Record<string, ChannelCounting>>;
 
-/** Whether `counts_for_room` applies to a kind. Water under a fridge is still in the room. */
+/**
+ * Whether `counts_for_room` applies to a kind. Leaks always count, because water under a fridge is
+ * still in the room.
+ */
 export function canBeRuledOut(kind: Kind): boolean {
   return isRoomKind(kind) && kind !== "leak";
 }
@@ -34,7 +40,11 @@ export function unconfirmedChannels(setting: Counting | undefined): string[] {
   return Object.keys(setting).filter((channel) => setting[channel] === "unconfirmed");
 }
 
-/** Changes the setting for some channels, so that the device's other `channels` aren't affected. */
+/**
+ * Returns the setting with `changed` applied, and keeps its effect on the device's other
+ * `channels`. For example, turning off `temperature` would also turn off `probe.temperature`, so
+ * that channel gets an explicit `true`.
+ */
 export function withCounting(
   setting: Counting | undefined,
   changed: Readonly<Record<string, boolean>>,
@@ -45,7 +55,7 @@ export function withCounting(
     ...changed,
   };
 
-  // `KIND` is shorter than `PART.KIND`, and has to be settled before the parts that depend on it.
+  // Sorting by length handles each `KIND` before the `PART.KIND` channels that inherit from it.
   for (const channel of [...channels].sort((left, right) => left.length - right.length)) {
     const wanted = changed[channel] ?? countingOf(setting ?? true, channel);
     if (countingOf(result, channel) !== wanted) result[channel] = wanted;

@@ -10,7 +10,10 @@ export function deviceOfSensor(sensorKey: string): string {
   return end < 0 ? sensorKey : sensorKey.slice(0, end);
 }
 
-/** Returns the name of a reading within its device, which is `KIND` or `PART.KIND`. */
+/**
+ * Returns the name of a reading within its device. For the kind "co2", the sensor key `desk` gives
+ * `co2`, and `desk.left` gives `left.co2`.
+ */
 export function channelOf(sensorKey: string, kind: string): string {
   return `${sensorKey}.${kind}`.slice(deviceOfSensor(sensorKey).length + 1);
 }

@@ -1,12 +1,17 @@
 // Fetches the history that this node has missed, for example while it was offline.
+// - The node that recorded a reading is its origin.
+// - The history has three tiers: "raw", "minute" and "hour". A roll-up summarises a finer tier in a
+//   coarser one, and a holder is a node that keeps an origin's roll-ups for a long time.
+// - Each tier is divided into spans, of an hour, a day and ten days respectively (`PLANS`).
+// - A segment holds the data of one series in one span. Its head is its metadata.
+// - A manifest lists the hashes of an origin's segments in a span.
 //
-// The node that recorded a reading is its origin. When a span of time is over, the origin closes
-// it, and publishes the signed hash of the span's manifest (see `manifest.ts`). If our own segments
-// produce a different hash, we fetch the manifest, and then the segments that we lack. Any peer can
-// send them, because the hashes prove that they are genuine.
+// When a span is over, the origin closes it, and publishes the signed hash of its manifest. If our
+// own segments produce a different hash, we fetch the manifest, and then the segments that we lack.
+// Any peer can send them, because the hashes prove that they are genuine.
 //
-// A "roll-up" summarises a finer tier in a coarser one, and a "holder" is a node that keeps an
-// origin's roll-ups for a long time. `open-hours.ts` handles the spans that aren't closed yet.
+// `run` does this in the background, and `fetchRange` on demand, for example for a chart.
+// `open-hours.ts` handles the spans that aren't closed yet.
 
 import { equalBytes, toHex } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
@@ -40,7 +45,7 @@ const TURN_MS_MAX = MINUTE_MS;
 /** How many neighbours to ask before peers that need a new connection. */
 const NEIGHBOURS_FIRST = 2;
 
-interface MissingSpan extends SpanId {
+interface PublishedSpan extends SpanId {
   /** SHA-256 of the manifest that the origin published, in hexadecimal. */
   readonly hash: string;
 }
@@ -48,6 +53,7 @@ interface MissingSpan extends SpanId {
 /** A span that was examined and is not complete. */
 interface Retry {
   readonly hash: string;
+  /** The monotonic time before which the span isn't requested again. */
   readonly untilMs: Millis;
   /** Doubles with each failure. */
   readonly waitMs: Millis;
@@ -146,7 +152,8 @@ export class CatchUp {
       }
       if (this.isStopped) return false;
 
-      // Unless this node is a holder, it may have deleted what it fetched for an earlier chart.
+      // Unless this node is a holder, it may have deleted the roll-ups that it fetched for an
+      // earlier chart. So forget that the span was complete, and check it again.
       if (tier !== "raw" && !this.retention.isHolder(origin, [])) this.complete.delete(keyOf(span));
       if (this.isKnownComplete(span)) continue;
       if (!this.isDue(span) || !(await this.completeSpan(span))) hasAll = false;
@@ -203,8 +210,9 @@ export class CatchUp {
   }
 
   /**
-   * Whether a span was deleted for lack of space, and shouldn't be fetched again. A chart only
-   * fetches a deleted span if this node keeps no coarser tier of it.
+   * Whether a span was deleted for lack of space, and shouldn't be fetched again. The exception is
+   * a roll-up of an origin for which this node isn't a holder. We keep no coarser tier of it that a
+   * chart could use instead.
    */
   private isDeletedForSpace(span: SpanId): boolean {
     if (!this.recorder.space.isDeleted(span)) return false;
@@ -243,34 +251,35 @@ export class CatchUp {
     return incomplete === 0;
   }
 
-  private isKnownComplete(span: MissingSpan): boolean {
+  private isKnownComplete(span: PublishedSpan): boolean {
     return this.complete.get(keyOf(span)) === span.hash;
   }
 
   /**
-   * Whether this node still has the hour open. It may turn out to be complete once it is closed.
+   * Whether this node is still collecting an hour that its origin has already closed. There is no
+   * need to fetch it yet, because it may turn out to be complete once we close it too.
    */
   private isOpen({ origin, tier, startMs }: SpanId): boolean {
     const series = this.recorder.index.ofOrigin(origin);
     return tier === "raw" && series.some(({ open }) => open.has(startMs));
   }
 
-  private retryOf(span: MissingSpan): Retry | undefined {
+  private retryOf(span: PublishedSpan): Retry | undefined {
     const retry = this.retries.get(keyOf(span));
     return retry?.hash === span.hash ? retry : undefined;
   }
 
   /** Whether it is time to examine and fetch a span. This reads nothing from the file. */
-  private isDue(span: MissingSpan): boolean {
+  private isDue(span: PublishedSpan): boolean {
     const untilMs = this.retryOf(span)?.untilMs ?? 0;
     return untilMs <= this.context.clock.monotonicMs() && !this.isOpen(span);
   }
 
   /**
-   * Checks whether the file contains the whole span, and if so, marks its segments as complete
-   * ("sealed"). This costs one query for each series.
+   * Checks whether the file contains the whole span. If so, it marks the segments as complete
+   * ("sealed"), and otherwise it registers a retry. This costs one query for each series.
    */
-  private examine(span: MissingSpan): boolean {
+  private examine(span: PublishedSpan): boolean {
     const heads = this.segmentServer.heads(span);
     // Our own segments may be newer than the published hash, so we only fetch them if all are lost.
     const isOwn = span.origin === this.context.self && heads.length > 0;
@@ -288,14 +297,15 @@ export class CatchUp {
     return true;
   }
 
-  private noteComplete(span: MissingSpan): void {
+  private noteComplete(span: PublishedSpan): void {
     this.complete.set(keyOf(span), span.hash);
     // Roll-ups may have been waiting for this span.
     if (this.retries.delete(keyOf(span))) this.recorder.checkRollUps(span.origin);
   }
 
   /** Examines a span, and fetches what is missing. Returns whether it is complete now. */
-  private async completeSpan(span: MissingSpan): Promise<boolean> {
+  private async completeSpan(span: PublishedSpan): Promise<boolean> {
+    // Let other work run between two spans.
     await pause(this.context.timers, 0);
     if (this.isStopped || !this.recorder.isReady()) return false;
     if (this.examine(span)) return true;
@@ -303,7 +313,8 @@ export class CatchUp {
     const peers = this.peersFor(span.origin);
     for (const peer of peers) {
       if (!(await this.fetchFrom(peer, span))) continue;
-      // Examine the span again, to also seal the segments that we already had.
+      // Examine the span again, to also seal the segments that we already had. Even if that fails,
+      // we now have everything in the manifest, so there is nothing more to fetch.
       if (!this.examine(span)) this.noteComplete(span);
       return true;
     }
@@ -316,7 +327,7 @@ export class CatchUp {
   }
 
   /** Fetches a span's manifest and missing segments from one peer. Returns whether that worked. */
-  private async fetchFrom(peer: Peer, span: MissingSpan): Promise<boolean> {
+  private async fetchFrom(peer: Peer, span: PublishedSpan): Promise<boolean> {
     const { origin, tier, startMs } = span;
     const request = { origin, tier, startMs, hashes: [], skip: 0 };
     const [body] =
@@ -345,7 +356,7 @@ export class CatchUp {
   /** Converts a received segment into a row. Returns undefined if it is invalid or not wanted. */
   private verifySegment(
     body: Uint8Array,
-    span: MissingSpan,
+    span: PublishedSpan,
     hashes: readonly Uint8Array[],
   ): SegmentRow | undefined {
     const hash = this.context.hash(body);
@@ -357,8 +368,10 @@ export class CatchUp {
     if (this.isDeletedForSpace(span)) return undefined;
     if (keyOf({ origin: series.origin, tier, startMs }) !== keyOf(span)) return undefined;
 
-    const state = this.recorder.index.find(series);
-    return state && { series: state.number, tier, startMs, seal: "sealed", hash, body };
+    const storedSeries = this.recorder.index.find(series);
+    return (
+      storedSeries && { series: storedSeries.number, tier, startMs, seal: "sealed", hash, body }
+    );
   }
 
   /** Stores the segments of one reply together. Returns whether any were stored. */

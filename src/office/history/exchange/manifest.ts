@@ -1,9 +1,9 @@
 // Defines the manifest, with which nodes compare and verify their copies of the history.
 //
-// The history is divided into spans of time, such as one hour of raw readings. A span has one
-// segment for each series of its origin, the node that recorded the readings. The manifest lists
-// the hashes of these segments, so the manifest's own hash identifies the content of the whole
-// span.
+// The history of each origin (the node that recorded the readings) is divided into spans of time,
+// such as one hour. A "segment" holds one series, such as one sensor's temperatures, for one span.
+// The manifest lists the hashes of a span's segments, so the manifest's own hash identifies the
+// content of the whole span.
 
 import { compareBytes } from "#base/bytes/bytes";
 import { bytes, many, oneOf, record, uint } from "#base/bytes/tlv";
@@ -17,6 +17,7 @@ export const HASH_BYTES = 32;
 
 export interface SpanId {
   readonly origin: NodeId;
+  /** The resolution: raw readings, minutes or hours. */
   readonly tier: Tier;
   readonly startMs: Millis;
 }
@@ -26,6 +27,7 @@ export interface SpanManifest extends SpanId {
   readonly parts: readonly Uint8Array[];
 }
 
+/** The binary format. Each field's first argument is its number in the encoded record. */
 const manifestRecord = record({
   origin: nodeIdField(1),
   tier: oneOf(2, TIERS),

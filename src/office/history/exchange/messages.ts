@@ -1,4 +1,10 @@
-// The wire format of the requests and replies with which nodes fetch history from each other.
+// The wire format of the requests and replies with which nodes fetch history from each other. The
+// first argument of each field, as in `uint(1)`, is its Protocol Buffers field number.
+// - The origin is the node that recorded the readings.
+// - A tier is a resolution ("raw", "minute" or "hour"), and a span is a fixed period in a tier.
+// - A segment holds the data of one series in one span.
+// - A manifest lists the hashes of a span's segments. The origin publishes its hash when it closes
+//   the span.
 
 import type { RecordOf } from "#base/bytes/tlv";
 import { bytes, many, nested, oneOf, optional, record, text, uint } from "#base/bytes/tlv";
@@ -19,7 +25,7 @@ export type HistoryMessage = HistoryRequest | HistoryReply;
 export const HASHES_MAX = 32;
 /** The limit for all bodies in one reply together. The whole message can be slightly larger. */
 export const REPLY_BYTES_MAX = 60 * 1024;
-/** A real reply never reaches this limit, because each segment includes its origin's long ID. */
+/** The most bodies in one reply. Even the smallest real segments reach `REPLY_BYTES_MAX` first. */
 const BODIES_MAX = 1_024;
 const IMPORT_ID_BYTES_MAX = 32;
 
@@ -50,6 +56,7 @@ const replyFields = {
   nonce: uint(1),
   /** The requested data. The list is empty if the peer doesn't have it. */
   bodies: many(bytes(2, SEGMENT_BYTES_MAX), BODIES_MAX),
+  /** Whether the peer has more data, which didn't fit into this reply. */
   rest: oneOf(3, ["none", "more"] as const),
 };
 const messageRecord = record({

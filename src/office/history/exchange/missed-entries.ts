@@ -1,12 +1,18 @@
-// Notices when this node has missed entries from another node, by looking for gaps in their
-// sequence numbers. Replication only recovers the latest value of each key, so the readings in
-// missed entries have to be fetched separately. `open-hours.ts` does that.
+// Notices when this node has missed entries from another node (their "origin"), by looking for gaps
+// in their sequence numbers. Those numbers start again with each "incarnation" of the origin, which
+// usually means each restart.
+//
+// Replication only recovers the latest value of each key, so the readings in missed entries have to
+// be fetched separately. `open-hours.ts` does that.
 
 import type { NodeId } from "#base/id";
 import { type Clock, type Millis, SECOND_MS } from "#base/time/time";
 import type { Dot, Entry } from "#mesh/protocol/replica/entry";
 
-/** A missing entry may still arrive within this time, which is how long anti-entropy takes. */
+/**
+ * A missing entry may still arrive within this time, through the nodes' regular comparison of their
+ * data.
+ */
 const LATE_MS_MAX = 8 * SECOND_MS;
 
 interface Received {

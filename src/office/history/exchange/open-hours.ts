@@ -1,5 +1,6 @@
-// Fills gaps in the most recent history: the hours that their origin, the node that recorded the
-// readings, hasn't closed yet. These hours have no signed hash, so peers send them unverified.
+// Fills gaps in the most recent history. When an hour ends, its origin (the node that recorded the
+// readings) "closes" or "seals" it by signing its hash. Hours that are still open have no such
+// hash, so peers send them unverified.
 //
 // Most gaps are left until the end of the hour, when `catch-up.ts` repairs them anyway. A Pi misses
 // entries when it is overloaded, so fetching them immediately would add to its load, and to that of
@@ -26,7 +27,7 @@ const PAUSE_MS = 30 * SECOND_MS;
 export class OpenHours {
   private readonly missed: MissedEntries;
   private readonly withGaps = new Set<NodeId>();
-  private readonly running = new Map<NodeId, Promise<void>>();
+  private readonly fetchesInProgress = new Map<NodeId, Promise<void>>();
   /** The earliest time for each origin's next fetch, on the monotonic clock. */
   private readonly pausedUntilMs = new Map<NodeId, Millis>();
   private startedMs: Millis = 0;
@@ -48,6 +49,7 @@ export class OpenHours {
     for (const { origin } of replica.origins()) if (origin !== self) this.suspect(origin);
   }
 
+  /** Looks at the replicated entries that have arrived, to notice whether any were skipped. */
   noteEntries(entries: readonly Entry[]): void {
     this.missed.noteEntries(entries);
   }
@@ -63,7 +65,10 @@ export class OpenHours {
     return this.withGaps;
   }
 
-  /** Fills the gaps that no closed hour will repair: our own, and those of nodes that are gone. */
+  /**
+   * Fills the gaps that can't wait for another node to close the hour: those in this node's own
+   * readings, and in the readings of nodes that are gone.
+   */
   async fillUrgent(): Promise<void> {
     const { self } = this.context;
     await this.fill(self);
@@ -73,16 +78,17 @@ export class OpenHours {
   /** Fills an origin's gaps, if it has any. Concurrent callers share one fetch. */
   async fill(origin: NodeId): Promise<void> {
     const { clock, overlay } = this.context;
-    if (this.running.has(origin)) return this.running.get(origin);
+    if (this.fetchesInProgress.has(origin)) return this.fetchesInProgress.get(origin);
+    // The active view holds the connected neighbours. Without any, there is no one to ask.
     if (!this.origins().has(origin) || overlay.membership.views.active.size === 0) return;
     if (clock.monotonicMs() < (this.pausedUntilMs.get(origin) ?? 0)) return;
 
     this.withGaps.delete(origin);
     const fetching = this.askPeers(origin).finally(() => {
-      this.running.delete(origin);
+      this.fetchesInProgress.delete(origin);
       this.pausedUntilMs.set(origin, clock.monotonicMs() + PAUSE_MS);
     });
-    this.running.set(origin, fetching);
+    this.fetchesInProgress.set(origin, fetching);
     return fetching;
   }
 
@@ -113,7 +119,9 @@ export class OpenHours {
     if (!isAnswered) this.suspect(origin);
   }
 
-  /** Fetches and records an origin's readings from one peer. Returns whether it always replied. */
+  /**
+   * Fetches and records an origin's readings from one peer. Returns false if a page got no reply.
+   */
   private async ask(peer: Peer, origin: NodeId, startMs: Millis): Promise<boolean> {
     const request = { origin, tier: "raw", startMs, wanted: "unsealed", hashes: [] } as const;
     let skip = 0;
@@ -128,6 +136,7 @@ export class OpenHours {
     return true;
   }
 
+  /** Records a segment (an hour of one series) from a peer, if it matches what we asked for. */
   private addSegment(body: Uint8Array, origin: NodeId, fromMs: Millis): void {
     const decoded = decodeSegment(body);
     if (!decoded.ok) return;

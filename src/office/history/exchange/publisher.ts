@@ -1,6 +1,10 @@
-// Publishes which spans of history this node has completed ("closed"), each with the hash of its
-// manifest, and reads what other nodes have published. `catch-up.ts` uses these signed hashes to
-// find missing history, and to verify what peers send.
+// Publishes which parts of its history this node has completed, and reads what other nodes have
+// published. `catch-up.ts` uses these signed hashes to find missing history, and to verify what
+// peers send.
+//
+// The history has three resolutions ("tiers"), each divided into fixed periods ("spans"). A span is
+// "closed" once the node that recorded it (its "origin") has completed it. Its "manifest" lists the
+// hashes of all its data, so the manifest's own hash identifies the whole span.
 
 import { fromHex, toHex } from "#base/bytes/bytes";
 import type { Change } from "#base/change";
@@ -52,8 +56,11 @@ function hashOf({ ports }: Replica, tier: Tier, value: Published): string {
 }
 
 /**
- * Returns the hashes of a node's closed spans. For a removed node, only the version that the
- * removing Pi saw is accepted, so that the node can't change its history after its removal.
+ * Returns the hashes of a node's closed spans.
+ *
+ * For a removed node, other Pis hold copies of that list in `removedHistoryTable`. We only accept a
+ * copy whose hash the removing Pi has recorded in `lastHistoryTable`, so that the node can't change
+ * its history after its removal.
  */
 function publishedValue(replica: Replica, node: NodeId, tier: Tier) {
   if (!replica.isRetired(node)) return historyTable.get(replica, node, tier);

@@ -19,6 +19,7 @@ const REPLY_MS_MAX = 5 * SECOND_MS;
 /** The rate limit for each peer's requests. */
 const REQUEST_BURST = 64;
 const REQUESTS_PER_SECOND = 16;
+/** The most peers whose rate limits are remembered. At this number, all limits are reset. */
 const PEERS_MAX = 1_024;
 /** The most replies, of up to 60 kB each, to read from one peer for one paged request. */
 export const PAGES_MAX = 32;
@@ -32,7 +33,7 @@ interface PendingRequest {
 
 export class HistoryRequests {
   private readonly pending = new Map<number, PendingRequest>();
-  private readonly buckets = new Map<NodeId, TokenBucket>();
+  private readonly rateLimits = new Map<NodeId, TokenBucket>();
   private nonce = 0;
   private isStopped = false;
 
@@ -81,14 +82,15 @@ export class HistoryRequests {
       if (pending?.peer === from) pending.finish(message);
     } else if (message?.type === "request" && this.takeToken(from)) {
       const reply = encodeHistoryMessage(this.segmentServer.answer(message));
+      // The peer has just reached us over a connection, so we need no addresses to reply.
       mesh.sendDirectMessage({ id: from, addresses: [] }, reply);
     }
   }
 
   private takeToken(peer: NodeId): boolean {
-    const bucket = this.buckets.get(peer) ?? new TokenBucket(REQUESTS_PER_SECOND, REQUEST_BURST);
-    if (this.buckets.size >= PEERS_MAX) this.buckets.clear();
-    this.buckets.set(peer, bucket);
+    const bucket = this.rateLimits.get(peer) ?? new TokenBucket(REQUESTS_PER_SECOND, REQUEST_BURST);
+    if (this.rateLimits.size >= PEERS_MAX) this.rateLimits.clear();
+    this.rateLimits.set(peer, bucket);
     return bucket.take(1, this.context.clock.monotonicMs());
   }
 }

@@ -1,5 +1,11 @@
 // Answers the history requests of peers from this node's own history. `messages.ts` lists what they
-// can request, and `manifest.ts` explains spans and segments.
+// can request.
+// - A series is one kind of reading from one sensor. Its origin is the node that reports it.
+// - A span is a fixed period, such as an hour, and a segment holds one series' readings in one
+//   span. A segment's head is its metadata.
+// - A manifest lists the hashes of an origin's segments in one span.
+// - A segment is unsealed until it is known to be complete.
+// - A block is a numbered piece of an imported file's readings.
 
 import { toHex } from "#base/bytes/bytes";
 import type { Hash } from "#base/rendezvous";
@@ -16,14 +22,14 @@ import { type HistoryReply, type HistoryRequest, REPLY_BYTES_MAX } from "./messa
 const UNSEALED_MS_MAX = 48 * PLANS.raw.spanMs;
 
 /** How many spans to cache. Peers fetch up to about this many at the same time. */
-const LISTED_SPANS_MAX = 8;
+const CACHED_SPANS_MAX = 8;
 
 /** The receiver stores all blocks of a reply in one step, which must not block it for long. */
 const BLOCKS_PER_REPLY_MAX = 200;
 
 export class SegmentServer {
   /** Caches the segment heads of recent spans by hash, because listing them reads all series. */
-  private readonly listed = new Map<string, ReadonlyMap<string, SegmentHead>>();
+  private readonly cachedHeads = new Map<string, ReadonlyMap<string, SegmentHead>>();
 
   constructor(
     private readonly index: SeriesIndex,
@@ -34,6 +40,7 @@ export class SegmentServer {
 
   /** Returns the metadata of a span's stored segments, without their bodies. */
   heads({ origin, tier, startMs: fromMs }: SpanId): readonly SegmentHead[] {
+    // This range only matches the segments that start exactly at the start of the span.
     const range = { tier, fromMs, toMs: fromMs + 1 };
     return this.index
       .ofOrigin(origin)
@@ -110,15 +117,19 @@ export class SegmentServer {
    */
   private headsWith(span: SpanId, hashes: readonly string[]): ReadonlyMap<string, SegmentHead> {
     const key = `${span.origin} ${span.tier} ${span.startMs}`;
-    const known = this.listed.get(key);
+    const known = this.cachedHeads.get(key);
     if (known !== undefined && hashes.every((hash) => known.has(hash))) return known;
 
     const heads = new Map(this.heads(span).map((head) => [toHex(head.hash), head]));
-    if (this.listed.size >= LISTED_SPANS_MAX) this.listed.clear();
-    this.listed.set(key, heads);
+    if (this.cachedHeads.size >= CACHED_SPANS_MAX) this.cachedHeads.clear();
+    this.cachedHeads.set(key, heads);
     return heads;
   }
 
+  /**
+   * Yields the unsealed hours of all of an origin's series, leaving out the first `skip` hours. A
+   * series' `state.open` holds the hours that are still being collected in memory.
+   */
   private *unsealedSegments(request: HistoryRequest): IterableIterator<Uint8Array> {
     const { origin, startMs, skip } = request;
     let position = 0;

@@ -12,6 +12,7 @@ import { exclusionTable } from "../tables.ts";
 /** Periods in which a series has no valid readings, sorted by start. The ends are exclusive. */
 export type ExcludedSpans = readonly (readonly [fromMs: Millis, toMs: Millis])[];
 
+/** Returns each device's exclusions in order. The result is cached until the table changes. */
 const exclusionsByDevice = ofTables([exclusionTable], (replica) => {
   const exclusions = exclusionTable.rows(replica).map(({ value }) => value);
   exclusions.sort((left, right) => left.fromMs - right.fromMs || left.toMs - right.toMs);

@@ -32,6 +32,9 @@ const SERIES_MAX = 10_000;
 const ORPHANED_MS_MAX = 30 * MINUTE_MS;
 
 export class BlockStore {
+  /**
+   * The result of `listStored`. `movedAside` changes when a damaged file is replaced by a new one.
+   */
   private cached: { series: readonly ImportedSeries[]; movedAside: string | undefined } | undefined;
   /** When each import was first found without a row, on the monotonic clock. */
   private readonly orphanedMs = new Map<string, Millis>();
@@ -47,7 +50,10 @@ export class BlockStore {
     return ids.size === 0 ? [] : this.listStored().filter(({ importId }) => ids.has(importId));
   }
 
-  /** Reads the blocks of a series, without any that were stored but never took effect. */
+  /**
+   * Reads the blocks of a series. Blocks beyond the count in the import's row haven't taken effect,
+   * and are left out.
+   */
   read(
     { id, importId }: ImportedSeries,
     range: Omit<BlockRange, "series">,
@@ -103,6 +109,7 @@ export class BlockStore {
     return true;
   }
 
+  /** Whether an import's blocks can be deleted. Also starts or resets its time in `orphanedMs`. */
   private isUnused(id: string): boolean {
     const { replica, clock } = this.context;
     if (importTable.get(replica, id) !== undefined) {
@@ -110,7 +117,8 @@ export class BlockStore {
       return false;
     }
 
-    // An entry without a value is a tombstone, which means that someone has deleted the import.
+    // The import has no row. If there is still a winning write for its key, that write is a
+    // deletion.
     const isUndone = importTable.winner(replica, importTable.entryKey(id)) !== undefined;
     const sinceMs = this.orphanedMs.get(id) ?? clock.monotonicMs();
     this.orphanedMs.set(id, sinceMs);

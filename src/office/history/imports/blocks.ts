@@ -1,4 +1,8 @@
-// Packs past readings into blocks, which are the unit in which imports are stored and copied.
+// Packs imported readings into blocks, in which they are stored and copied to other Pis.
+//
+// A block holds one UTC day of one sensor's readings of one kind. It has two "segments" with
+// different resolutions ("tiers"): one with a summary ("bucket") for each minute, and one for each
+// hour. `rollUp` merges buckets into those of a coarser tier.
 
 import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
@@ -20,12 +24,14 @@ export interface PastReadings extends Omit<SeriesName, "origin"> {
 export function packBlocks(origin: NodeId, past: PastReadings): ImportedBlock[] {
   const { room, sensor, kind, intervalMs, readings } = past;
   const series = { origin, room, sensor, kind };
+  // `holdMs` is the longest expected time between two readings.
   const holdMs = Math.min(HOLD_MS_MAX, Math.round(intervalMs));
 
   // Packing a day at a time creates few objects at once, which spares the garbage collector.
   const days = groupBy(readings, ({ atMs }) => Math.floor(atMs / DAY_MS));
   return [...days].map(([day, ofDay]) => {
     const buckets = rollUp(
+      // Values are stored as whole multiples ("steps") of their kind's resolution.
       ofDay.map(({ atMs, value }) => bucketOf(atMs, toSteps(kind, value))),
       "minute",
     );
@@ -40,6 +46,7 @@ export function restoreBlock(minutes: Uint8Array): ImportedBlock | undefined {
 }
 
 function encodeBlock(day: Segment): ImportedBlock {
+  // Hourly segments cover fixed periods of ten days, so find the start of this day's period.
   const startMs = spanStart("hour", day.startMs);
   const hours: Segment = { ...day, tier: "hour", startMs, buckets: rollUp(day.buckets, "hour") };
   return {

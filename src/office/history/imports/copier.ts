@@ -1,5 +1,9 @@
-// Copies imports from Pi to Pi. A block never changes, and each Pi stores an import's blocks in
-// order, so a Pi only has to ask any neighbour for the blocks that follow its last one.
+// Copies imports, which are past readings that someone has uploaded, from Pi to Pi. An import is
+// stored in numbered blocks, each with one day of one series. The replicated `importTable` says how
+// many blocks it has.
+//
+// A block never changes, and each Pi stores an import's blocks in order, so a Pi only has to ask
+// any neighbour for the blocks that follow its last one.
 
 import { pause } from "#base/time/deadline";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
@@ -31,6 +35,7 @@ export class ImportCopier {
       const { atMs = -Infinity, waitMs = SECOND_MS } = this.retries.get(id) ?? {};
       if (clock.monotonicMs() < atMs || this.countMissing(id) <= 0) continue;
 
+      // Schedule a retry in advance. `fetchFrom` removes it as soon as any block arrives.
       this.retries.set(id, {
         atMs: clock.monotonicMs() + waitMs,
         waitMs: Math.min(RETRY_MS_MAX, 2 * waitMs),
@@ -41,7 +46,7 @@ export class ImportCopier {
 
   /**
    * Counts this Pi's neighbours, and those of them that have all of an import's blocks. It first
-   * gives them a second, so that a client can simply repeat its request until there is a copy.
+   * waits a second, so that a client that polls for a copy needs no delay of its own.
    */
   async countCopies(id: string, blocks: number): Promise<{ neighbours: number; copies: number }> {
     if (this.listNeighbours().length > 0) await pause(this.context.timers, SECOND_MS);
@@ -68,6 +73,7 @@ export class ImportCopier {
       const received = await this.requestBlocks(peer, id, count);
       const wanted = received.slice(0, Math.max(0, this.countMissing(id)));
       const blocks = wanted.flatMap((body) => restoreBlock(body) ?? []);
+      // Give up on this peer if it has no more blocks, or if any block that it sent is invalid.
       if (blocks.length === 0 || blocks.length < wanted.length) return;
       if (!store.append(id, count, blocks).ok) return;
 

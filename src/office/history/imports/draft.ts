@@ -1,4 +1,5 @@
 // Collects the readings of an import in this Pi's history file, before the import is published.
+// They are stored in numbered "blocks", each with one day of one kind of reading from one sensor.
 
 import { refusal } from "#base/problems/refusals";
 import type { FeatureContext } from "#feature/feature";
@@ -9,9 +10,16 @@ import type { StoredImport } from "../tables.ts";
 import type { BlockStore } from "./block-store.ts";
 import { type PastReadings, packBlocks } from "./blocks.ts";
 
-/** An import in progress. Its blocks take effect when `row` is written to `importTable`. */
+/**
+ * An import in progress. Its blocks only take effect once the caller writes `row` to the replicated
+ * `importTable`.
+ */
 export class ImportDraft {
   readonly id: string;
+  /**
+   * A summary of the readings so far. Its time range starts empty (from Infinity to 0), and `add`
+   * widens it.
+   */
   row: StoredImport;
 
   constructor(
@@ -30,6 +38,7 @@ export class ImportDraft {
     const blocks = series.flatMap((past) => packBlocks(this.context.self, past));
     if (blocks.length === 0) return;
 
+    // The number of blocks so far is also the number of the first new block.
     const saved = this.store.append(this.id, row.blocks, blocks);
     if (!saved.ok) {
       throw new Refused(

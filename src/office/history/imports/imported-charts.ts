@@ -1,4 +1,9 @@
-// Draws charts from imported readings alone. `Charts` uses them where nothing was measured.
+// Computes the data of charts from imported readings alone. `Charts` uses it where nothing was
+// measured.
+//
+// A "series" is one kind of reading from one sensor. It is stored in "blocks" of one UTC day, whose
+// "buckets" summarise the readings of a minute or an hour (the two "tiers"). A chart's line
+// consists of "runs", each of which holds the buckets of one block.
 
 import { freshMs } from "#base/readings/validity";
 import { pause } from "#base/time/deadline";
@@ -16,7 +21,7 @@ import { PLANS, spanStart } from "../storage/tiers.ts";
 import { importTable } from "../tables.ts";
 import type { BlockStore } from "./block-store.ts";
 
-/** Other work runs after each period of this length has been read. */
+/** We yield to the event loop after reading this much of a series. */
 const READ_AT_ONCE_MS = 30 * DAY_MS;
 
 export class ImportedCharts {
@@ -33,22 +38,31 @@ export class ImportedCharts {
       .map((series) => ({ ...series, origin: this.context.self }));
   }
 
+  /** Returns the periods in which a series' readings have been marked as wrong. */
   excluded(series: SeriesName): ExcludedSpans {
     return excludedSpans(this.context.replica, series);
   }
 
-  /** Names the blocks that this Pi would read for a period. Equal names mean equal readings. */
+  /**
+   * Returns an ID for each block that this Pi would read for a period. While the IDs stay the same,
+   * so do the readings.
+   */
   nameBlocks(series: ImportedSeries, span: Span): string[] {
     const [fromMs, toMs] = this.findDays(series, span);
     const blocks = fromMs < toMs ? this.store.read(series, { tier: "hour", fromMs, toMs }) : [];
     return blocks.map(({ number }) => `${series.importId} ${number}`);
   }
 
-  /** Works like `Charts.steps`. Files that overlap in time count as one line for each sensor. */
+  /**
+   * Returns the values for each time step of a chart. All imports for one sensor form a single
+   * line, even if they overlap.
+   */
   async steps(query: HistoryQuery, rule?: RoomRule): Promise<ChartSteps> {
     const lines = new Map<string, SensorLine>();
     for (const series of this.listSeries(query)) {
       const { origin, sensor } = series;
+      // A room's chart leaves out the sensors that don't count for the room. A device's chart shows
+      // them.
       if (query.device === undefined && rule?.counts?.(sensor) === false) continue;
 
       const line = lines.get(sensor) ?? { node: origin, sensor, isRemoved: false, runs: [] };
@@ -64,8 +78,8 @@ export class ImportedCharts {
   }
 
   /**
-   * Returns the part of an import to read for a period. It starts early enough to include a reading
-   * that is still valid when the period begins.
+   * Returns the part of an import to read for a period, which is empty if the import doesn't exist.
+   * It starts early enough to include a reading that is still valid when the period begins.
    */
   private findDays({ importId }: ImportedSeries, [fromMs, toMs]: Span): Span {
     const row = importTable.get(this.context.replica, importId);
@@ -76,7 +90,7 @@ export class ImportedCharts {
     return [spanStart("minute", firstMs), Math.min(toMs, row.toMs + 1)];
   }
 
-  /** Yields the buckets (summaries of minutes or hours) of each stored day, minus excluded ones. */
+  /** Yields one run for each stored day, without the excluded buckets. */
   private *readRuns(
     series: SeriesName & ImportedSeries,
     [fromMs, toMs]: Span,

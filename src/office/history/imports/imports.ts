@@ -24,7 +24,7 @@ import { ImportUpload } from "./upload.ts";
 
 /** The limit for unfinished uploads. Interrupted ones never finish, so the oldest is dropped. */
 const UPLOADS_MAX = 16;
-/** If nothing has changed and nothing is missing, the file is only checked this often. */
+/** If nothing has changed and nothing is missing, the history file is only checked this often. */
 const IDLE_CHECK_MS = 5 * MINUTE_MS;
 
 export class Imports {
@@ -34,9 +34,9 @@ export class Imports {
   /** The uploads that haven't been finished, by ID. */
   readonly uploads = new Map<string, ImportUpload>();
   private readonly store: BlockStore;
-  private isWorking = false;
+  private isCatchingUp = false;
   private lacksSpace = false;
-  /** On the monotonic clock. */
+  /** The earliest time at which `check` does its work again, on the monotonic clock. */
   private checkAtMs: Millis = -Infinity;
 
   constructor(
@@ -93,10 +93,10 @@ export class Imports {
    * Whether this Pi is receiving imported readings right now, so that its charts may still grow.
    */
   get isCopying(): boolean {
-    return this.isWorking && !this.hasEverything();
+    return this.isCatchingUp && !this.hasEverything();
   }
 
-  /** Makes the next call of `check` look at the imports. */
+  /** Makes the next call of `check` do its work, without waiting for `IDLE_CHECK_MS`. */
   noteChange(): void {
     this.checkAtMs = -Infinity;
   }
@@ -104,16 +104,16 @@ export class Imports {
   /** Deletes undone imports and fetches missing blocks in the background. Call it regularly. */
   check(): void {
     const { clock, counters, replica } = this.context;
-    if (this.isWorking || clock.monotonicMs() < this.checkAtMs) return;
+    if (this.isCatchingUp || clock.monotonicMs() < this.checkAtMs) return;
 
     this.checkAtMs = clock.monotonicMs() + IDLE_CHECK_MS;
     if (importTable.rows(replica).length === 0 && !this.file.exists()) return;
 
-    this.isWorking = true;
+    this.isCatchingUp = true;
     this.catchUp()
       .catch((error: unknown) => counters.warn("can't copy imported readings", messageOf(error)))
       .finally(() => {
-        this.isWorking = false;
+        this.isCatchingUp = false;
       });
   }
 
@@ -122,11 +122,14 @@ export class Imports {
   }
 
   private async catchUp(): Promise<void> {
+    // Delete the blocks of undone and abandoned imports in batches, and let other work run in
+    // between.
     while (this.store.deleteSomeUnused()) await pause(this.context.timers, 0);
     await this.copier.fetchMissing();
 
     const isIncomplete = !this.hasEverything();
     this.lacksSpace = isIncomplete && !this.store.hasSpace();
+    // Retry at the next call of `check`, unless the missing blocks wouldn't fit anyway.
     if (isIncomplete && !this.lacksSpace) this.noteChange();
   }
 

@@ -1,5 +1,8 @@
-// Stores the readings that a logger sends after an outage. They are too old to count as current
-// values, so they go into an import that grows with each request.
+// Stores the readings that a data logger sends after an outage. They are too old to count as
+// current values, so they are added to the history as an import that grows with each request.
+//
+// An import consists of numbered blocks of readings, and a row in `importTable` that says how many
+// blocks there are. New blocks only take effect when that row is written.
 
 import { groupBy } from "#base/group-by";
 import type { Reading } from "#base/readings/reading";
@@ -61,7 +64,10 @@ export class LateReadings {
     this.draft = draft;
   }
 
-  /** Returns the growing import, unless it was deleted, doesn't match its row, or is too old. */
+  /**
+   * Returns the growing import, unless it was deleted or is too old. It is also abandoned if its
+   * row doesn't count all stored blocks, as after a failed write.
+   */
   private findOpenDraft(): ImportDraft | undefined {
     const { context, draft } = this;
     const row = draft && importTable.get(context.replica, draft.id);
@@ -71,8 +77,10 @@ export class LateReadings {
   }
 
   /**
-   * Starts a new import, and deletes the late readings that are too old to keep. That is safe now,
-   * because the logger's times have just confirmed that this Pi's clock isn't years ahead.
+   * Starts a new import, and deletes the late readings that are too old to keep.
+   *
+   * If this Pi's clock were years ahead, everything would look too old. However, `add` would then
+   * have refused the logger's readings, so deleting is safe here.
    */
   private startDraft(oldestMs: Millis): ImportDraft {
     const { context } = this;

@@ -66,6 +66,7 @@ export const importOperations: readonly Operation<History>[] = [
     answers: { 404: NO_IMPORT },
     run: ({ params, context }, { imports }) => {
       const { id } = findImport(imports, params.id);
+      // An import is stored in blocks, and a neighbour only has a copy once it has all of them.
       return imports.copier.countCopies(id, importTable.get(context.replica, id)?.blocks ?? 0);
     },
   }),
@@ -108,6 +109,7 @@ export const importOperations: readonly Operation<History>[] = [
     at: "POST /v1/import-uploads/{id}/readings",
     summary: "Upload past readings of one sensor",
     needs: "admin",
+    // Only a few costly requests run at the same time, which limits memory use.
     isCostly: true,
     params,
     body: uploadedReadingsBody,
@@ -145,6 +147,7 @@ export const importOperations: readonly Operation<History>[] = [
       return {
         outcome,
         import: id === undefined ? null : findImport(imports, id),
+        // The numbers of readings that were too old, or dated in the future.
         ...upload.skipped,
       };
     },
@@ -172,6 +175,7 @@ function previewRoom(
 ): ImportPreviewDocument["rooms"][number] {
   const rooms = context.use(roomsFeature);
   try {
+    // This doesn't add a room. It only returns the changes that would, and we ignore those.
     const { room } = findOrAddRoom(text, rooms);
     const known = rooms.known().find((other) => other.room === room);
     return known ? { text, room, name: labelOf(known) } : { text, room: null, name: text };

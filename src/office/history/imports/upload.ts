@@ -1,4 +1,7 @@
-// The readings of a file arrive in many requests, and only take effect together at the end.
+// Receives the readings of an imported file, which arrive in many requests.
+//
+// Each request is saved in a draft, in pieces that are called blocks. `draft.row` counts the blocks
+// and readings so far. They only take effect when `finish` writes that row to `importTable`.
 
 import { toHex } from "#base/bytes/bytes";
 import { refusal } from "#base/problems/refusals";
@@ -41,6 +44,7 @@ export class ImportUpload {
   add(sent: UploadedReadings): void {
     const { context } = this;
     const { kind, start, offsets_s: offsets, values } = sent;
+    // This only works out the room's key. A new room isn't stored until `finish`.
     const { room } = findOrAddRoom(sent.room, context.use(roomsFeature));
     checkValues(sent);
 
@@ -68,7 +72,8 @@ export class ImportUpload {
   }
 
   /**
-   * Puts the import into effect, and adds its new rooms. `id` names the import with the readings.
+   * Puts the import into effect, and adds its new rooms. The returned `id` is that of the new
+   * import, or of the earlier one if the same file has already been imported.
    */
   async finish(caller: Caller): Promise<{ outcome: ImportResultDocument["outcome"]; id?: string }> {
     const { context, draft, store } = this;
@@ -78,8 +83,10 @@ export class ImportUpload {
       throw new Refused(409, refusal("upload-lost"));
     }
 
-    // An earlier import of the file is incomplete if its Pi failed before others had a copy, and it
-    // has fewer readings if the history was shorter then. The new import replaces it in both cases.
+    // An earlier import of the same file makes this one unnecessary, with two exceptions. It may
+    // lack blocks, because its Pi failed before others had a copy. Or it may have skipped more
+    // readings as too old, because the office kept less history then. In both cases, the new import
+    // replaces it.
     const earlier = importTable
       .rows(context.replica)
       .filter(({ value }) => value.digest === digest);

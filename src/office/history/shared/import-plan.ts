@@ -1,4 +1,5 @@
-// The texts for an import's preview and result, shared by the command line and the dashboard.
+// The texts for importing past readings from files, shared by the command line and the dashboard.
+// They describe the plan before an import, and the result afterwards.
 
 import type { LanguageCode } from "#base/language/languages";
 import { textsIn } from "#base/language/translate";
@@ -14,6 +15,10 @@ export function listRooms(files: readonly UnderstoodFile[]): readonly string[] {
   return [...new Set(files.flatMap(({ series }) => series.map(({ room }) => room)))];
 }
 
+/**
+ * Combines the parsed files with the Pi's preview, which says which rooms exist and the `oldest`
+ * time that it keeps. Counts the `readings` that can be stored, and those `too_old` or `in_future`.
+ */
 export function planImport(files: readonly UnderstoodFile[], preview: ImportPreviewDocument) {
   const series = files.flatMap((file) => file.series);
   return { rooms: preview.rooms, oldest: preview.oldest, ...countReadings(series, preview) };
@@ -23,6 +28,7 @@ export function planImport(files: readonly UnderstoodFile[], preview: ImportPrev
 export function describePlan(plan: ReadingsPlan, language: LanguageCode): readonly string[] {
   const t = textsIn(language, "import");
   const usable = plan.rooms.filter(({ error }) => error === undefined);
+  // `room` is the key of an existing room, or null if the import would create the room.
   const existing = usable.filter(({ room }) => room !== null).map(({ name }) => name);
   const added = usable.filter(({ room }) => room === null).map(({ name }) => name);
   const [date = ""] = plan.oldest.split("T");
@@ -42,5 +48,6 @@ export function describeResult(file: string, result: UploadResult, language: Lan
   if (result.outcome === "already-imported") return t("alreadyImported", { file });
 
   const imported = t("imported", { file, count: result.import.readings });
+  // `isCopied` means that a second Pi has all the readings too.
   return `${imported} ${t(result.isCopied ? "copied" : "notCopied")}`;
 }

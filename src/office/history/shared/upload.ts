@@ -64,6 +64,7 @@ export async function uploadImport(
   await Promise.all([sendRemaining(), sendRemaining()]);
 
   const result = (await send("POST", `${path}/finish`)) as ImportResultDocument;
+  // There was nothing to import, for example because all readings were too old.
   if (result.import === null) return { ...result, isCopied: false };
 
   onProgress({ stage: "copying", share: 1 });
@@ -97,6 +98,9 @@ function* splitIntoRequests({ room, sensor, kind, intervalMs, times, values }: U
   }
 }
 
+/**
+ * Polls until another Pi has the import. The Pi delays each response, so the loop needs no pause.
+ */
 async function waitForCopy(send: SendToPi, id: string): Promise<boolean> {
   for (let checks = 0; checks < COPY_CHECKS_MAX; checks++) {
     const { neighbours, copies } = (await send(

@@ -33,7 +33,7 @@ function mergeBuckets(left: Bucket, right: Bucket): Bucket {
   };
 }
 
-/** Merges buckets, in any order, into those of a coarser tier, sorted by time. */
+/** Merges buckets, in any order, into one for each minute or hour (the tier), sorted by time. */
 export function rollUp(finer: Iterable<Bucket>, to: Tier): Bucket[] {
   const { bucketMs } = PLANS[to];
   const coarser: Bucket[] = [];

@@ -1,5 +1,11 @@
 // The interface of the history file, and the types that it reads and writes. `file-sqlite.ts`
-// implements it, and `tiers.ts` explains the terms.
+// implements it.
+// - A "series" is one kind of reading from one sensor. Its "origin" is the node that reports it.
+// - A "tier" is a resolution: raw readings, minutes or hours.
+// - A "span" is a fixed period: an hour, a day or ten days, depending on the tier.
+// - A "segment" holds the data of one series in one span.
+// - A "roll-up" is a segment that was computed from those of a finer tier.
+// - The "journal" holds the readings of the hours that are still open, and have no segment yet.
 
 import type { Result } from "#base/result";
 import type { Millis } from "#base/time/time";

@@ -1,9 +1,13 @@
 // The schema and the SQL statements of the history file. `file-sqlite.ts` runs them, and
 // `HistoryFile` describes what the queries return.
-//
-// The `tier` column holds an index into `TIERS`, and the `sealed` column an index into `SEALS`. So
-// in the SQL, tiers 0, 1 and 2 are raw, minute and hour. `sealed = 1` is a complete segment, and
-// `sealed = 2` is an "early" roll-up, which was made before its span ended in order to free space.
+// - A "segment" holds one series, such as one sensor's temperatures, for one span of time. Its
+//   "head" is its row without the body.
+// - `tier` is a segment's resolution: 0 is raw readings, 1 is minutes and 2 is hours. A "roll-up"
+//   is a segment that summarises the segments of a finer tier.
+// - `sealed` is 1 for a complete segment. It is 2 for an "early" roll-up, which was made before its
+//   span ended in order to free space.
+// - `journal` holds the readings of unfinished hours, `days` the daily summaries for reports, and
+//   `deleted` the spans that were deleted for lack of space.
 
 import { crc32 } from "node:zlib";
 import type { Database } from "better-sqlite3";
@@ -108,6 +112,7 @@ export function writeBatch(statements: Statements, batch: HistoryBatch): void {
     statements.trimDays.run();
   }
   statements.imports?.write(batch);
+  // `journal` replaces the journal that was cleared above, whereas `append` adds to it.
   for (const block of [journal, append]) if (block?.length) addBlock.run(block, crc32(block));
 }
 
@@ -146,6 +151,8 @@ export type Statements = ReturnType<typeof prepareStatements>;
 export function prepareStatements(db: Database) {
   const sql = <In extends unknown[], Out = never>(text: string) => db.prepare<In, Out>(text);
   const range = "tier = ? AND series = ? AND start_ms >= ? AND start_ms < ?";
+  // `named` gives each column an alias, so that a corrupt schema can't change the names in a
+  // result.
   const head = named("tier, start_ms, series, sealed, hash");
   type Range = [number, number, Millis, Millis];
 
@@ -157,8 +164,9 @@ export function prepareStatements(db: Database) {
       `SELECT ${head}, ${named("body")} FROM segments WHERE ${range} ORDER BY start_ms`,
     ),
     heads: sql<Range, HeadRow>(`SELECT ${head} FROM segments WHERE ${range} ORDER BY start_ms`),
-    // The segments beyond the newest `keepMax` that a finished roll-up covers. `LIMIT -1` means no
-    // limit, and `start_ms - start_ms % @spanMs` is the start of the covering span.
+    // The segments beyond the newest `keepMax` that a finished roll-up covers. If `coarse` equals
+    // `fine`, each segment covers itself, so no roll-up is needed. `LIMIT -1` means no limit, and
+    // `start_ms - start_ms % @spanMs` is the start of the covering span.
     surplus: sql<[CoverParameters & { keepMax: number }], Millis>(`SELECT start_ms FROM (
              SELECT start_ms FROM segments WHERE tier = @fine AND series = @series
              ORDER BY start_ms DESC LIMIT -1 OFFSET @keepMax
@@ -227,6 +235,7 @@ export function prepareStatements(db: Database) {
       "UPDATE segments SET sealed = 1 WHERE tier = ? AND start_ms = ? AND series = ?",
     ),
     forget: [
+      // Listing all tiers lets SQLite use the index `by_span`, whose first column is `tier`.
       sql<[number]>("DELETE FROM segments WHERE tier IN (0, 1, 2) AND series = ?"),
       sql<[number]>("DELETE FROM series WHERE number = ?"),
     ],

@@ -1,7 +1,12 @@
 // Stores the history in one SQLite file, and keeps working when the SD card is full or failing.
+// `HistoryFile` in `file-port.ts` describes the queries.
 //
-// In these comments, WAL is SQLite's write-ahead log. Commits go there first, and a checkpoint
-// later copies their pages into the file itself.
+// A "series" is one kind of reading from one sensor. It is stored in "segments", each of which
+// covers a fixed period in one "tier" (raw readings, minutes or hours). A "roll-up" is a segment
+// that summarises those of a finer tier. Imported readings are stored separately, in "blocks".
+//
+// WAL is SQLite's write-ahead log. Commits go there first, and a checkpoint later copies their
+// pages into the file itself.
 
 import { chmodSync, closeSync, existsSync, openSync, rmSync, statfsSync, statSync } from "node:fs";
 import { dirname } from "node:path";
@@ -76,9 +81,14 @@ interface Connection {
  */
 export class SqliteHistory implements HistoryFile, Copyable {
   private connection: Connection | undefined;
+  /**
+   * "newer" means that a newer version of Watercooler wrote the file, so it is neither read nor
+   * written.
+   */
   private status: "open" | "closed" | "newer" = "open";
   private failure: StoreFailure | undefined;
   private movedAside: string | undefined;
+  /** The device and inode of the opened file, to notice when it has been deleted or replaced. */
   private fileId: string | undefined;
   /**
    * Connections to a file that has been replaced. They are never closed, because SQLite would then
@@ -110,7 +120,7 @@ export class SqliteHistory implements HistoryFile, Copyable {
     try {
       this.write(batch);
     } catch (error) {
-      return err(this.reportFailure(error));
+      return err(this.handleFailure(error));
     }
 
     if (this.failure !== undefined) this.parts.log.write("info", "the history is writable again");
@@ -129,15 +139,21 @@ export class SqliteHistory implements HistoryFile, Copyable {
     return rows.map(headOf);
   }
 
+  /**
+   * Returns the start times of the segments that are older than the newest `keepMax`. With the
+   * exemption "unrolled", it leaves out those that haven't been rolled up yet.
+   */
   surplus(series: number, tier: Tier, keepMax: number, exempt: Exemption): readonly Millis[] {
     const fine = TIERS.indexOf(tier);
     const coarser = exempt === "unrolled" ? coarserThan(tier) : undefined;
     const spanMs = PLANS[coarser ?? tier].spanMs;
-    // Without an exemption, both tiers are the same, so each segment counts as its own roll-up.
+    // The query only returns segments that have a roll-up in the `coarse` tier. Without an
+    // exemption, we pass the same tier twice, so each segment counts as its own roll-up.
     const coarse = TIERS.indexOf(coarser ?? tier);
     return this.read((sql) => sql.surplus.all({ series, fine, coarse, spanMs, keepMax }), []);
   }
 
+  /** Returns the start times of the periods that still need a roll-up in this tier. */
   unrolled(series: number, tier: Tier): readonly Millis[] {
     const { from, spanMs } = PLANS[tier];
     if (from === undefined) return [];
@@ -172,6 +188,7 @@ export class SqliteHistory implements HistoryFile, Copyable {
     return this.read((sql) => sql.sizeOfDays.get(), undefined) ?? NO_SIZE;
   }
 
+  /** Returns how many bytes the history may use. A nearly full SD card lowers this limit. */
   capacity(): number {
     const { path, bytesMax } = this.parts;
     return this.read(() => {
@@ -255,7 +272,7 @@ export class SqliteHistory implements HistoryFile, Copyable {
     try {
       return query(this.connected().statements);
     } catch (error) {
-      this.reportFailure(error);
+      this.handleFailure(error);
       return fallback;
     }
   }
@@ -307,7 +324,7 @@ export class SqliteHistory implements HistoryFile, Copyable {
   }
 
   /** Classifies and logs an error, and gives up the connection if it is no longer usable. */
-  private reportFailure(error: unknown): StoreFailure {
+  private handleFailure(error: unknown): StoreFailure {
     const { path, log } = this.parts;
     if (isDamage(error)) return this.startNewFile(error);
 

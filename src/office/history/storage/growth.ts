@@ -1,7 +1,9 @@
 // Forecasts how fast the history file will grow, and when its space will run out.
 //
-// Each tier of each series grows at a steady rate until it reaches its retention limit. From then
-// on, an old segment is deleted for each new one.
+// Each series of readings is stored at three resolutions, called tiers. A tier consists of segments
+// of a fixed length: an hour for "raw", a day for "minute", and ten days for "hour". It grows at a
+// steady rate until it has `keepMax` segments. From then on, an old segment is deleted for each new
+// one.
 
 import { type Clock, DAY_MS } from "#base/time/time";
 import type { HistoryFile, TierSize } from "./file-port.ts";
@@ -43,7 +45,7 @@ export function* estimateGrowth({
   retention,
 }: GrowthParts): Generator<void, readonly Growth[] | undefined, void> {
   const byDays = new Map<number, Growth>();
-  const add = ({ count, meanBytes }: TierSize, keepMax: number, spanDays: number) => {
+  const addGrowth = ({ count, meanBytes }: TierSize, keepMax: number, spanDays: number) => {
     if (count >= keepMax || meanBytes === 0) return;
 
     const days = (keepMax - count) * spanDays;
@@ -53,12 +55,17 @@ export function* estimateGrowth({
   };
 
   let hasWholeDay = false;
-  const lastDays = file
+  const recentDayStarts = file
     .starts("minute")
     .filter((atMs) => atMs <= clock.wallMs())
     .slice(-RECENT_DAYS);
   for (const { number: series, name } of index.all()) {
-    const recent = { series, tier: "minute", fromMs: lastDays[0] ?? 0, toMs: Infinity } as const;
+    const recent = {
+      series,
+      tier: "minute",
+      fromMs: recentDayStarts[0] ?? 0,
+      toMs: Infinity,
+    } as const;
     // A series without recent readings has ended, and won't grow any more.
     if (file.heads(recent).length === 0) continue;
 
@@ -70,13 +77,13 @@ export function* estimateGrowth({
       const size = tier === "minute" ? minutes : file.sizeOf(series, tier);
       // Until a tier has a segment, estimate its size from ten days of minutes, up to the cap.
       const meanBytes = size.meanBytes || Math.min(HOURS_BYTES_MAX, 10 * minutes.meanBytes);
-      add({ ...size, meanBytes }, keepMax[tier], PLANS[tier].spanMs / DAY_MS);
+      addGrowth({ ...size, meanBytes }, keepMax[tier], PLANS[tier].spanMs / DAY_MS);
     }
     yield;
   }
 
   // Reports also save one summary per day.
-  add(file.sizeOfDays(), REPORT_DAYS, 1);
+  addGrowth(file.sizeOfDays(), REPORT_DAYS, 1);
   return hasWholeDay
     ? [...byDays.values()].sort((left, right) => left.days - right.days)
     : undefined;

@@ -1,4 +1,8 @@
 // The SQL for imported readings. See `imports/imports.ts` for their design.
+//
+// An import is a list of blocks that are numbered from 0. A block holds one day of one series,
+// which is one kind of reading from one sensor. It stores that day in two resolutions ("tiers"),
+// `minute` and `hour`. The `_sum` columns are their CRC-32 checksums.
 
 import { crc32 } from "node:zlib";
 import type { Database } from "better-sqlite3";
@@ -42,6 +46,8 @@ export function prepareImportRows(db: Database) {
   db.exec(TABLES);
 
   const sql = <In extends unknown[], Out = never>(text: string) => db.prepare<In, Out>(text);
+  // `named` gives each column an explicit alias, so that a damaged schema can't change the names in
+  // the result.
   const select = (tier: BlockRange["tier"]) =>
     `SELECT ${named("number")}, ${tier} AS body, ${tier}_sum AS sum FROM imported_blocks`;
   const ofDays = "WHERE series = @series AND day_ms >= @fromMs AND day_ms < @toMs ORDER BY day_ms";
@@ -75,7 +81,10 @@ export function prepareImportRows(db: Database) {
       numbered.all(importId, number).find(isIntact)?.body,
     readBlocks: (range: BlockRange) => inRange[range.tier].all(range).filter(isIntact),
 
-    /** Has to run in a transaction. */
+    /**
+     * Adds blocks, and deletes the last `DELETED_AT_ONCE` blocks of the import whose ID is
+     * `shortenImport`. Has to run in a transaction.
+     */
     write({ blocks = [], shortenImport }: HistoryBatch): void {
       for (const { importId, number, name, dayMs, minute, hour } of blocks) {
         const bytes = ROW_BYTES + minute.length + hour.length;

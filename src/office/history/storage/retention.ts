@@ -1,11 +1,11 @@
-// Decides how much of each series this node stores.
+// Decides how much of each series (one kind of reading from one sensor) this node stores.
+//
+// The history has three "tiers": the raw readings, and "roll-ups" that summarise them by the minute
+// and by the hour. Each tier is stored in "segments", which cover a fixed span of time.
 //
 // Every node stores the recent readings of the whole office. The older roll-ups of a series are
-// only kept by its holders. By default, these are the origin, the nodes in the same room, and a few
-// others that are chosen by hash.
-//
-// A "roll-up" summarises readings by the minute or the hour, and the "origin" is the node that
-// reported them.
+// only kept by its "holders". By default, these are the node that reported the readings (the
+// "origin"), the nodes in the same room, and a few others that are chosen by hash.
 
 import type { NodeId } from "#base/id";
 import { type Hash, rendezvous } from "#base/rendezvous";

@@ -1,7 +1,12 @@
-// Builds segments from open hours and from finer tiers, and reads segments from the history file.
-//
-// Reading verifies each segment's hash, and deletes the segment if it is damaged. Reading an early
-// roll-up (see `Seal`) also adds the readings that have arrived since it was made.
+// Builds segments, and reads them from the history file. Reading verifies each segment's hash, and
+// deletes the segment if it is damaged.
+// - A segment holds one sensor's readings of one kind (a series) for a fixed span of time.
+// - Its tier is its resolution: "raw" for an hour, "minute" for a day, or "hour" for ten days.
+// - A bucket summarises the readings of one step. Rolling up merges buckets into a coarser tier.
+// - An open hour holds recent readings that are still in memory.
+// - A stored segment is "sealed" if it is known to be complete. An "early" one was rolled up before
+//   its span ended, to free space, so reading it adds the readings that have arrived since.
+// - `holdMs` is the longest time between two readings.
 
 import type { Hash } from "#base/rendezvous";
 import { CLOCK_SET_S, type Millis, SECOND_MS } from "#base/time/time";
@@ -38,8 +43,8 @@ export class SegmentStore {
   }
 
   /**
-   * Rolls up a span from the next finer tier, and yields after each segment that it reads. Returns
-   * undefined if the span has no readings.
+   * Rolls up a span from the next finer tier. It yields after each segment that it reads, so that
+   * the caller can let other work run. Returns undefined if the span has no readings.
    */
   *rollUpSpan(
     state: SeriesState,
@@ -88,6 +93,7 @@ export class SegmentStore {
 
   /** Returns the start of the oldest raw or minute segment, or Infinity if there is none. */
   fineMs({ number: series }: SeriesState): Millis {
+    // Times before `CLOCK_SET_S` (2025) come from a clock that hadn't been set yet.
     const range = { series, fromMs: CLOCK_SET_S * SECOND_MS, toMs: Number.MAX_SAFE_INTEGER };
     const firstMs = (tier: Tier) => this.file.heads({ ...range, tier })[0]?.startMs ?? Infinity;
     return Math.min(firstMs("minute"), firstMs("raw"));

@@ -1,5 +1,9 @@
 // The binary format of a segment, which is the unit in which the history is stored, hashed and sent
-// to peers. See `tiers.ts` for the terms.
+// to peers.
+//
+// A segment covers a fixed period (its span) at one resolution (its tier): raw readings, minutes or
+// hours. Each of its buckets is one reading, or the summary of a minute or an hour. Values are
+// stored as whole numbers of steps, which `fromSteps` converts to the kind's unit.
 
 import { attempt, ByteReader, ByteWriter } from "#base/bytes/byte-stream";
 import { fromUtf8, utf8 } from "#base/bytes/bytes";
@@ -31,6 +35,7 @@ export interface Segment {
   readonly buckets: readonly Bucket[];
 }
 
+/** A segment that saves memory by not having an object for each bucket. */
 export interface PackedSegment extends Omit<Segment, "buckets"> {
   readonly buckets: PackedBuckets;
 }

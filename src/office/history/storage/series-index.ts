@@ -1,5 +1,11 @@
-// Keeps all known series in memory, together with their open hours, whose readings haven't been
-// stored as segments yet. Limits prevent a faulty or hostile node from using up the memory.
+// Keeps all known series of the history in memory. A series is one kind of reading from one sensor
+// in one room, and its "origin" is the node that reports it. Limits prevent a faulty or hostile
+// node from using up the memory.
+//
+// A series collects its readings in "open hours". When an hour is over, it is closed, and stored in
+// the history file as a whole. Until then, the file's "journal" lets its readings survive a
+// restart. A reading's `steps` is its value as a whole number, and `holdMs` is the longest expected
+// time until the next one.
 //
 // Readings normally arrive in entries that their origin has signed. Missed readings of an open hour
 // are fetched from a peer, unsigned. These have lower limits, so they can't crowd out signed ones.
@@ -47,6 +53,7 @@ interface Usage {
 
 /** A series, with the readings of its open hours. */
 export interface SeriesState extends NumberedSeries {
+  /** The open hours, by their start times. */
   readonly open: Map<Millis, OpenHour>;
   /** The memory that the origin's open hours use. All series of the origin share this object. */
   readonly usage: Usage;
@@ -100,6 +107,7 @@ export class SeriesIndex {
     }
 
     if (this.hasReachedQuota(name.origin, quota)) {
+      // Only signed readings use the full quota, and only their loss is reported.
       if (quota === 1) this.onLimit("series", name);
       return undefined;
     }
@@ -114,6 +122,7 @@ export class SeriesIndex {
     return open.size === 0 && this.hasReachedQuota(name.origin, CROWDED_SHARE);
   }
 
+  /** Deletes a series to make room, and reports that to `onLimit`. */
   forget(state: SeriesState): void {
     const { number, name } = state;
     this.byNumber.delete(number);

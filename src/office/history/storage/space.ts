@@ -1,9 +1,13 @@
 // Keeps the history within its size limit and within the free space of the SD card, and reports how
-// far back it reaches. See `tiers.ts` for the terms.
+// far back it reaches.
+//
+// The history has three tiers of detail: "raw", "minute" and "hour". Each tier is divided into
+// fixed periods called spans, and a segment holds one series' data for one span. A roll-up is a
+// segment that summarises a finer tier. It is "early" if we made it ahead of time, to free space.
 //
 // When space runs short, old spans are deleted sooner than the retention settings say, starting
 // with the least valuable (see `STAGES`). Deleted spans are remembered, so that they aren't fetched
-// from peers again.
+// from peers again. Long jobs are generators, which yield wherever they can be paused.
 
 import type { NodeId } from "#base/id";
 import {
@@ -86,7 +90,8 @@ interface SpaceParts {
 }
 
 export class Space {
-  private deleted: readonly TierSpan[] = [];
+  private deletedSpans: readonly TierSpan[] = [];
+  /** The start of each tier's oldest span, or Infinity if the tier is empty. */
   private readonly firstMs = { raw: Infinity, minute: Infinity, hour: Infinity };
   private growth: readonly Growth[] | undefined;
   // The following times are on the monotonic clock.
@@ -100,7 +105,7 @@ export class Space {
   /** Reads from the file what was deleted, and where each tier begins. */
   load(): void {
     const { file } = this.parts;
-    this.deleted = file.deleted();
+    this.deletedSpans = file.deleted();
     for (const tier of TIERS) this.firstMs[tier] = file.firstMs(tier, CLOCK_SET_MS);
   }
 
@@ -113,7 +118,7 @@ export class Space {
    * span also deletes its finer tiers. Catching up with peers must not fetch such data back.
    */
   isDeleted({ tier, startMs }: TierSpan, lengthMs = PLANS[tier].spanMs): boolean {
-    return this.deleted.some((gone) => {
+    return this.deletedSpans.some((gone) => {
       const { spanMs } = PLANS[gone.tier];
       const overlaps = gone.startMs < startMs + lengthMs && startMs < gone.startMs + spanMs;
       return overlaps && spanMs >= PLANS[tier].spanMs;
@@ -168,13 +173,14 @@ export class Space {
 
   /** Whether readings are being deleted sooner than the retention settings say. */
   isFull(): boolean {
-    return this.deleted.length > 0 && this.document().outlook === "full";
+    return this.deletedSpans.length > 0 && this.document().outlook === "full";
   }
 
   /** Describes the history's age, size and forecast for the API. */
   document(): HistorySpaceDocument {
     const { file, index } = this.parts;
     const { raw, minute, hour } = this.firstMs;
+    // Hours that are still being recorded ("open") count too.
     const openMs = [...index.oldestOpenMs.values()].filter((atMs) => atMs >= CLOCK_SET_MS);
     const minutesMs = Math.min(raw, minute, ...openMs);
     const timeOf = (atMs: Millis) => (Number.isFinite(atMs) ? instant(atMs) : null);
@@ -196,7 +202,9 @@ export class Space {
    */
   private skipDeletedDays(fromMs: Millis): Millis {
     const nowMs = this.parts.clock.wallMs();
-    const days = this.deleted.filter(({ tier, startMs }) => tier === "minute" && startMs < nowMs);
+    const days = this.deletedSpans.filter(
+      ({ tier, startMs }) => tier === "minute" && startMs < nowMs,
+    );
     return Math.max(fromMs, ...days.map(({ startMs }) => startMs + PLANS.minute.spanMs));
   }
 
@@ -207,7 +215,7 @@ export class Space {
     const days = this.growth && daysUntil(this.growth, capacity * FULL_SHARE - bytes);
     if (days === Infinity) return { outlook: "enough", days_left: null };
     // If usage is far below the capacity, someone has freed space since the last deletion.
-    const isFull = this.deleted.length > 0 && bytes > capacity / 2;
+    const isFull = this.deletedSpans.length > 0 && bytes > capacity / 2;
     if (isFull || days === undefined) {
       return { outlook: isFull ? "full" : "unknown", days_left: null };
     }
@@ -233,7 +241,8 @@ export class Space {
 
   /**
    * Returns the starts of the spans that a stage may delete, oldest first. Clocks can be wrong, so
-   * the newest spans are kept as seen from each node's clock, and also from the very last span.
+   * there are several candidates for "now": our own time, each other node's time, and Infinity,
+   * which stands for the very last span. We keep the newest spans before each of them.
    */
   private findDeletableSpans({ tier, keepNewest, deletes }: Stage): readonly Millis[] {
     const { file, index, clock, clocks } = this.parts;
@@ -265,7 +274,7 @@ export class Space {
     let drop: SegmentId[] = [];
     const commit = (): boolean => {
       const { ok } = file.commit({ put, drop, ...remembered });
-      this.deleted = file.deleted();
+      this.deletedSpans = file.deleted();
       put = [];
       drop = [];
       return ok;
@@ -302,9 +311,10 @@ export class Space {
     if (coarser === undefined || retention(name).keepMax[coarser] === 0) return { drop };
 
     const fromMs = spanStart(coarser, startMs);
-    const [cover] = file.heads({ series, tier: coarser, fromMs, toMs: fromMs + 1 });
-    const isRolledUp = cover !== undefined && cover.seal !== "early";
+    const [rollUp] = file.heads({ series, tier: coarser, fromMs, toMs: fromMs + 1 });
+    const isRolledUp = rollUp !== undefined && rollUp.seal !== "early";
     if (isRolledUp) return { drop };
+    // Peers still need our own segments until their roll-up is published.
     if (name.origin === self && deletes !== "all") return undefined;
     return { drop, put: [segments.rollUpEarly(state, coarser, fromMs, range.toMs)] };
   }

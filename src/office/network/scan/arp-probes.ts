@@ -11,8 +11,8 @@ import { AGE_SLACK_MS, type Neighbour } from "#firmware-bridge/network/arp-table
 /** The kernel sends up to this many requests, a second apart (`mcast_solicit` in arp(7)). */
 const BROADCASTS_MAX = 3;
 /**
- * All Pis together may send 3 broadcasts per second in a subnet. The scanner leaves a little of
- * that for the probes with which the other Pis look for it.
+ * All Pis together may send 3 broadcasts per second in a subnet. The Pi that scans the subnet
+ * leaves a little of that to the other Pis, which send probes to check that it is still there.
  */
 const BROADCASTS_PER_SECOND = 2.8;
 /**
@@ -25,7 +25,10 @@ const BURST = 3 * BROADCASTS_MAX;
 
 /** After this time, the kernel has either received an answer to its broadcasts or given up. */
 const BROADCAST_MS = 3.5 * SECOND_MS;
-/** A host in the table is probed by unicast, after 5 s (`delay_first_probe_time` in arp(7)). */
+/**
+ * The timeout for a host that is already in the table. The kernel waits for 5 s
+ * (`delay_first_probe_time` in arp(7)), and then probes it by unicast.
+ */
 const DIRECT_MS = 5 * SECOND_MS + BROADCAST_MS;
 
 /**
@@ -105,6 +108,7 @@ export class Probes {
     const proofs: Proof[] = [];
     for (const [ip, proof] of table) {
       const before = this.table.get(ip);
+      // The kernel reports ages in whole seconds, so a slightly later time is still the same proof.
       const isKnown = before?.mac === proof.mac && proof.provedMs - before.provedMs <= AGE_SLACK_MS;
       if (isKnown) table.set(ip, before);
       else proofs.push(proof);

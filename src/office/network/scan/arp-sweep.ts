@@ -7,9 +7,15 @@ import { isInSubnet, isIpv4 } from "#base/ip";
 import { type Random, randomInt } from "#base/random";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 
-/** Subnets up to a /22 are swept completely. Larger ones are mostly empty, and take hours. */
+/**
+ * Subnets up to a /22 are swept completely. Larger ones are mostly empty, and a complete sweep
+ * would take hours.
+ */
 const WHOLE_SWEEP_SIZE_MAX = 1_024;
-/** Larger subnets are swept in blocks of this many addresses (a /24). */
+/**
+ * A larger subnet is divided into blocks of this many addresses (a /24), and only the blocks with a
+ * known host are swept.
+ */
 const BLOCK_SIZE = 256;
 /** A small subnet would allow faster rounds, but each one wakes the phones. */
 const ROUND_MS_MIN = 6 * MINUTE_MS;

@@ -1,11 +1,14 @@
-// Decides which known hosts to probe now, in addition to the sweep of all addresses.
+// Decides which known hosts to probe now, in addition to the sweep, which probes all addresses in
+// turn.
 //
-// A sleeping phone only answers during the short moments when it is awake. So before a registered
-// host counts as gone, it gets a series of probes, close enough together to catch such a moment.
-// `known-host.ts` explains the terms proof, miss and doubt.
-//
-// `away_after` is the office setting for how long a host may be silent before it counts as gone.
-// `askedMs` is the time of the last probe, or -Infinity if there has been none.
+// A registered host is a person's phone or laptop. A sleeping phone only answers during the short
+// moments when it is awake (`AWAKE_MS`). So before a registered host counts as gone, it gets a
+// series of probes, close enough together to catch such a moment.
+// - A proof is the kernel's confirmation that a host is there, and a miss is an unanswered probe.
+// - A host or an address is in doubt if the host has turned up elsewhere.
+// - The budget is the rate limit for probes.
+// - `away_after` is the office setting for how long a host may be silent before it counts as gone.
+// - `askedMs` is the time of the last probe, or -Infinity if there has been none.
 
 import { isIpv4, isLinkLocal } from "#base/ip";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
@@ -64,7 +67,8 @@ export function findDueProbes(
   for (const host of chooseHostsForSeries(hosts, rules, nowMs)) {
     const isDue = nowMs - host.askedMs >= seriesPauseMs;
     const ip = isDue ? chooseAddress(host, mayAsk) : undefined;
-    // New series must not delay the running ones, which would have to begin again.
+    // A gap of more than `AWAKE_MS` breaks a series, which then has to begin again. Running series
+    // are therefore more urgent than new ones.
     const purpose = nowMs - host.askedMs <= AWAKE_MS ? "series" : "new-series";
     if (ip) due.push({ purpose, ip, askedMs: host.askedMs });
   }
@@ -113,6 +117,8 @@ function purposeForRegistered(
   if (host.doubtedMs !== undefined) return pauseMs >= DOUBT_PAUSE_MS ? "recheck" : undefined;
   if (pauseMs < awayAfterMs / PAUSES_UNTIL_AWAY) return undefined;
 
+  // The silence is infinite if it has no known start, as for a host that was gone before this Pi
+  // began to probe it.
   const silentMs = nowMs - host.silentSinceMs;
   if (silentMs === Infinity) return "recheck";
   return silentMs >= awayAfterMs / 2 && host.misses === 0 ? "keep-in" : undefined;

@@ -7,7 +7,10 @@
 import { setNewest } from "#base/set-newest";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 
-/** The size of the queue. A flood pushes the oldest hints out, but the sweep finds those hosts. */
+/**
+ * The size of the queue. A flood pushes the oldest hints out, but the regular scan of all addresses
+ * still finds those hosts.
+ */
 const WAITING_MAX = 32;
 /**
  * How soon a hint can cause another probe of the same address. A phone may sleep through the first
@@ -17,12 +20,13 @@ const PAUSE_MS = 5 * SECOND_MS;
 const EXPIRES_MS = MINUTE_MS;
 
 export class Hints {
+  /** The time at which each queued IP address was added. */
   private readonly waiting = new Map<string, Millis>();
-  private readonly askedMs = new Map<string, Millis>();
+  private readonly lastProbedMs = new Map<string, Millis>();
 
   add(ip: string, nowMs: Millis): void {
-    const isJustAsked = nowMs - (this.askedMs.get(ip) ?? -Infinity) < PAUSE_MS;
-    if (!isJustAsked && !this.waiting.has(ip)) setNewest(this.waiting, ip, nowMs, WAITING_MAX);
+    const wasJustProbed = nowMs - (this.lastProbedMs.get(ip) ?? -Infinity) < PAUSE_MS;
+    if (!wasJustProbed && !this.waiting.has(ip)) setNewest(this.waiting, ip, nowMs, WAITING_MAX);
   }
 
   /** Returns the addresses to probe, oldest first. */
@@ -34,6 +38,6 @@ export class Hints {
   }
 
   markProbed(ip: string, nowMs: Millis): void {
-    if (this.waiting.delete(ip)) setNewest(this.askedMs, ip, nowMs, WAITING_MAX);
+    if (this.waiting.delete(ip)) setNewest(this.lastProbedMs, ip, nowMs, WAITING_MAX);
   }
 }

@@ -1,11 +1,15 @@
 // Shares what this Pi knows about the hosts of one subnet, by writing reports to `hostTable`.
 //
-// The scanner reports every host. Another Pi only reports a host while it knows more than the
-// others, so that the number of entries doesn't grow with the number of Pis. Changes such as a new
-// state or address are called news, and are written promptly. Mere updates of times can wait.
-//
-// A stay lasts from a host's arrival until it leaves. `known-host.ts` explains the other terms.
-// Lists of reports are always sorted newest first.
+// The "scanner", which is the one Pi that probes the subnet, reports every host. Another Pi only
+// reports a host while it knows more than the others, so that the number of entries doesn't grow
+// with the number of Pis. Changes such as a new state or address are called "news", and are written
+// promptly. Mere updates of times can wait.
+// - A "stay" lasts from a host's arrival until it leaves.
+// - `provedMs` is when this Pi last confirmed a host, and `heardMs` is when it received a report.
+// - A new scanner "inherits" the earlier reports. Their hosts are "unchecked" until it has evidence
+//   of its own.
+// - A report's `version` orders observations without relying on clocks. Lists of reports are always
+//   sorted newest first.
 
 import { HOUR_MS, MINUTE_MS, type Millis, WALL_MS_MAX } from "#base/time/time";
 import { TokenBucket } from "#base/token-bucket";
@@ -111,7 +115,7 @@ export class HostPublisher {
     const ownReport = reports.find(
       (report) => report.by === context.self && report.subnet === subnet,
     );
-    this.noticeMove(host, reports, round);
+    this.doubtIfMoved(host, reports, round);
 
     if (!this.isReportNeeded(host, ownReport, reports, round)) {
       if (ownReport !== undefined) hostTable.delete(context, key);
@@ -138,10 +142,11 @@ export class HostPublisher {
   }
 
   /**
-   * Doubts a host that has since appeared in another subnet, because it has probably left this one.
-   * Shared addresses are exempt, because a router is in several subnets at once.
+   * Marks a host as doubted if it has since appeared in another subnet. A single unanswered probe
+   * then confirms that it has left this one. Shared addresses are exempt, because a router is in
+   * several subnets at once.
    */
-  private noticeMove(host: KnownHost, reports: readonly HostReport[], round: Round): void {
+  private doubtIfMoved(host: KnownHost, reports: readonly HostReport[], round: Round): void {
     if (host.state !== "here" || host.isShared(round.nowMs)) return;
 
     const hasMoved = reports.some(
@@ -168,6 +173,7 @@ export class HostPublisher {
     // An unchecked host is already covered by the report that the scanner inherited. That report
     // disappears if its Pi is removed, so a registered host gets a new one anyway.
     if (isScanner) return host.state !== "unchecked" || hasOwnReport || isRegistered;
+    // This Pi isn't the scanner, so it leaves new unregistered hosts to the Pi that is.
     if (!hasOwnReport && !isRegistered && coverage.hasScanner(this.subnet)) return false;
 
     const others = reports.filter(
@@ -184,7 +190,8 @@ export class HostPublisher {
       return hasOwnReport ? !others.some(replaces) : reports.length === 0;
     }
 
-    // If better reports already show the host as here, only report an address that they all lack.
+    // If better reports already show the host as here, only report an address that they all lack,
+    // and that this Pi has confirmed since they arrived.
     const betterReports = others.filter(
       (report) =>
         report.state === "here" &&
@@ -251,6 +258,11 @@ export class HostPublisher {
     return Math.min(arrivedWallMs, ...continued.map(({ sinceWallMs }) => sinceWallMs));
   }
 
+  /**
+   * Returns a report's stay. It has no end while an online Pi reports the host as here. Otherwise,
+   * it ends `awayAfterMs` after the host was last seen, allowing for that time being outdated
+   * unless the host was reported as gone.
+   */
   private stayOf({ state, by, sinceWallMs, seenWallMs }: HostReport, round: Round): EarlierStay {
     if (state === "here" && round.coverage.isInContact(by)) {
       return { sinceWallMs, untilWallMs: Infinity };

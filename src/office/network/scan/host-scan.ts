@@ -42,7 +42,11 @@ const CONTACT_MS_MAX = 45 * SECOND_MS;
  */
 const CLOCK_SLACK_MS = 10 * MINUTE_MS;
 
-/** The settings of the office and of this Pi. They can change at any time. */
+/**
+ * The scan's settings, which can change at any time. `scan` says which subnets may be probed, and
+ * `keepMs` how long an unseen host is remembered. `record` says which hosts are shared with the
+ * other Pis: "all", only "registered" ones, or "none", which turns everything off.
+ */
 export type ScanSettings = Pick<ScanRules, "awayAfterMs" | "keepMs" | "record" | "scan">;
 
 export class HostScan implements Service {
@@ -57,8 +61,8 @@ export class HostScan implements Service {
   private table: readonly Neighbour[] = [];
   private error: Diagnosis | undefined;
   private startedMs: Millis = 0;
-  private readMs: Millis = -Infinity;
-  private chosenMs: Millis = -Infinity;
+  private lastReadMs: Millis = -Infinity;
+  private lastChoiceMs: Millis = -Infinity;
 
   constructor(
     private readonly context: FeatureContext,
@@ -100,6 +104,8 @@ export class HostScan implements Service {
     this.isRunning = true;
     this.startedMs = clock.monotonicMs();
 
+    // Update when someone registers or unregisters a host. `registeredMacs` is cached, so it
+    // returns the same object until then.
     let registered = registeredMacs(replica);
     mesh.onEntries(() => {
       if (registered === registeredMacs(replica)) return;
@@ -121,6 +127,7 @@ export class HostScan implements Service {
 
     const { record } = this.rules;
     const nowMs = this.context.clock.monotonicMs();
+    // `fullMs` is when a host was last left out for lack of space.
     const isFull = this.listScans().some(({ hosts }) => nowMs - hosts.fullMs < HOUR_MS);
     return isFull && record === "all" ? [fault("too-many-hosts", { most: HOSTS_MAX })] : [];
   }
@@ -139,7 +146,7 @@ export class HostScan implements Service {
 
     // The address may have moved to another host, so read the table again. If it has only just been
     // read, use that result, or wait for the next permitted read if it lacks the address.
-    const waitMs = this.readMs + READ_MS_MIN - this.context.clock.monotonicMs();
+    const waitMs = this.lastReadMs + READ_MS_MIN - this.context.clock.monotonicMs();
     const holder = () => {
       if (this.error !== undefined) return undefined;
       return this.listScans().flatMap(({ hosts }) => hosts.holderOf(ip) ?? [])[0];
@@ -151,7 +158,10 @@ export class HostScan implements Service {
     return holder()?.mac;
   }
 
-  /** Like `macAt`, but it also finds a host that has more addresses than the map stores. */
+  /**
+   * Like `macAt`, but it falls back to the kernel's table, because we only store a limited number
+   * of addresses for each host.
+   */
   async findNeighbour(ip: string): Promise<string | undefined> {
     return (await this.macAt(ip)) ?? this.table.find((neighbour) => neighbour.ip === ip)?.mac;
   }
@@ -173,7 +183,7 @@ export class HostScan implements Service {
 
   /** Schedules a full update for the next turn of the event loop. */
   private updateSoon(): void {
-    this.chosenMs = -Infinity;
+    this.lastChoiceMs = -Infinity;
     if (this.rules.record !== "none") this.schedule(0);
   }
 
@@ -182,11 +192,12 @@ export class HostScan implements Service {
     if (this.isRunning) this.cancel = this.context.timers.set(afterMs, () => this.step());
   }
 
+  /** Runs one tick: chooses the scanners and reads the table if that is due, and sends probes. */
   private step(): void {
     const { clock, config } = this.context;
     const nowMs = clock.monotonicMs();
-    const isChoiceDue = nowMs - this.chosenMs >= CHOOSE_MS;
-    if (isChoiceDue) this.chosenMs = nowMs;
+    const isChoiceDue = nowMs - this.lastChoiceMs >= CHOOSE_MS;
+    if (isChoiceDue) this.lastChoiceMs = nowMs;
 
     // Check this Pi's addresses on every step, so that it never probes from one that it has lost.
     this.updateSubnets(isChoiceDue ? "choose" : "only if changed", nowMs);
@@ -194,9 +205,12 @@ export class HostScan implements Service {
 
     const { updateIntervalMs } = config.neighbours;
     const readPauses = this.listScans().map(({ awaitedAnswers }) => READ_MS[awaitedAnswers]);
-    if (nowMs - this.readMs >= Math.min(updateIntervalMs, ...readPauses)) void this.read();
+    if (nowMs - this.lastReadMs >= Math.min(updateIntervalMs, ...readPauses)) void this.read();
     else if (isChoiceDue) this.publish();
 
+    // Tick quickly while scanning or awaiting answers. A Pi that is merely allowed to scan
+    // (`isAble`) only has to wake for the next choice. Otherwise, the regular update interval is
+    // enough.
     const stepPauses = this.listScans().map(({ isScanner, isAble, awaitedAnswers }) => {
       if (isScanner || awaitedAnswers === "soon") return STEP_MS;
       return isAble ? CHOOSE_MS : Infinity;
@@ -215,11 +229,12 @@ export class HostScan implements Service {
     const stored = subnetTable.rowsIn(context.replica.state(context.self)).map(({ key }) => key);
     for (const subnet of [...connected.map((ownSubnet) => ownSubnet.subnet), ...stored]) {
       if (this.subnets.has(subnet)) continue;
-      this.subnets.set(subnet, new SubnetScan(context, subnet, rules, this.aheadMs()));
+      this.subnets.set(subnet, new SubnetScan(context, subnet, rules, this.officeClockOffsetMs()));
     }
 
     for (const [subnet, scan] of this.subnets) {
       const current = connected.find((ownSubnet) => ownSubnet.subnet === subnet);
+      // `scan.own` holds this Pi's addresses in the subnet, as of the last choice.
       const isChanged = JSON.stringify(current) !== JSON.stringify(scan.own);
       if (isChanged || choice === "choose") scan.choose(current, nowMs);
 
@@ -242,7 +257,7 @@ export class HostScan implements Service {
     const { clock, log } = this.context;
     const { networks } = this.rules;
     const readMs = clock.monotonicMs();
-    this.readMs = readMs;
+    this.lastReadMs = readMs;
 
     let table: readonly Neighbour[] | undefined;
     try {
@@ -281,7 +296,7 @@ export class HostScan implements Service {
 
   private publish(): void {
     if (this.subnets.size === 0) return;
-    const aheadMs = this.aheadMs();
+    const aheadMs = this.officeClockOffsetMs();
     for (const subnet of this.listScans()) subnet.publish(aheadMs);
   }
 
@@ -298,6 +313,7 @@ export class HostScan implements Service {
     const hosts = hostTable.rowsIn(state);
     for (const { key } of hosts) hostTable.delete(context, key);
     for (const { key } of subnetTable.rowsIn(state)) subnetTable.delete(context, key);
+    // Rewrite the database file, so that no trace of the deleted hosts remains.
     if (hosts.length > 0) context.mesh.erase("file");
   }
 
@@ -315,7 +331,7 @@ export class HostScan implements Service {
   }
 
   /** Returns the offset that converts a monotonic time to the office's time. */
-  private aheadMs(): Millis {
+  private officeClockOffsetMs(): Millis {
     const { clock } = this.context;
     const ownWallMs = clock.wallMs();
     const officeMs = officeWallMs(this.context);

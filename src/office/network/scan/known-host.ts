@@ -6,6 +6,9 @@
 //   then confirms that it has moved, while a proof ends the doubt.
 // - A stay lasts from the host's arrival until it leaves.
 //
+// A host is "unchecked" until a proof makes it "here". The caller sets it to "gone", with the help
+// of `hasLeft` and `mayBeAsleep`.
+//
 // `away_after` (`awayAfterMs`) is the office setting for how long a host may be silent before it
 // counts as gone. A time of -Infinity means "never".
 
@@ -70,7 +73,7 @@ export class KnownHost {
   /** When there was last a sign that several hosts use this MAC address. */
   private sharedMs: Millis = -Infinity;
   /** Whether a doubted address has answered again. A second time reveals a shared MAC address. */
-  private hasReturned = false;
+  private hasDoubtedIpAnswered = false;
 
   constructor(readonly mac: string) {}
 
@@ -99,14 +102,16 @@ export class KnownHost {
     if (this.state !== "here" && nowMs - provedMs <= awayAfterMs) {
       this.state = "here";
       this.arrivedMs = provedMs;
+      // The addresses from the previous stay may be out of date, so each needs a new proof.
       for (const address of this.addresses) address.doubtedMs = nowMs;
-      this.hasReturned = false;
+      this.hasDoubtedIpAnswered = false;
     }
     this.proveAddress(ip, provedMs, nowMs);
 
     // Only a proof that is newer than what we already know ends the host's silence.
     if (provedMs <= this.provedMs) return;
     this.provedMs = provedMs;
+    // A report that we took over may have seen the host later than this proof did.
     if (this.state !== "here" && provedMs < this.seenMs) return;
 
     this.seenMs = provedMs;
@@ -117,7 +122,8 @@ export class KnownHost {
   }
 
   /**
-   * Records a miss. If the host seems to have a new address, it only counts against the old one.
+   * Records a miss. If the host has since answered at another address, the miss doesn't count
+   * towards its leaving. Instead, it puts the old address in doubt, or drops it if it already was.
    */
   miss(ip: string, nowMs: Millis): void {
     const address = this.addresses.find((known) => known.ip === ip);
@@ -133,7 +139,7 @@ export class KnownHost {
 
   drop(ip: string): void {
     this.addresses = this.addresses.filter((address) => address.ip !== ip);
-    this.hasReturned = false;
+    this.hasDoubtedIpAnswered = false;
   }
 
   /** Takes over a report by another Pi or an earlier process, which saw the host `agoMs` ago. */
@@ -214,14 +220,15 @@ export class KnownHost {
     address.provedMs = Math.max(address.provedMs, provedMs);
     address.doubtedMs = undefined;
     if (isIpv4(ip) && !isLinkLocal(ip))
-      this.compareIpv4(address, { isNewInStay, wasDoubted }, nowMs);
+      this.doubtOthersOrMarkShared(address, { isNewInStay, wasDoubted }, nowMs);
   }
 
   /**
    * Tells a change of address from a shared MAC address. A phone has one IPv4 address in a subnet,
-   * so a new one puts the others in doubt. If two keep answering in turn, they belong to two hosts.
+   * so if a host at .10 answers at .11, then .10 is in doubt. If .10 answers again, .11 is in doubt
+   * instead. If .11 then answers too, the addresses belong to two hosts.
    */
-  private compareIpv4(
+  private doubtOthersOrMarkShared(
     address: KnownAddress,
     { isNewInStay, wasDoubted }: { readonly isNewInStay: boolean; readonly wasDoubted: boolean },
     nowMs: Millis,
@@ -232,10 +239,11 @@ export class KnownHost {
     if (others.length === 0 || this.state !== "here") return;
 
     const activeCount = others.filter(({ provedMs }) => nowMs - provedMs <= DOUBT_MS).length + 1;
-    const isClearlyShared = activeCount >= SHARED_MAC_IPS_MIN || (wasDoubted && this.hasReturned);
+    const isClearlyShared =
+      activeCount >= SHARED_MAC_IPS_MIN || (wasDoubted && this.hasDoubtedIpAnswered);
     if (isClearlyShared || this.isShared(nowMs)) this.markShared(nowMs);
     else if (isNewInStay || wasDoubted) {
-      this.hasReturned = wasDoubted;
+      this.hasDoubtedIpAnswered = wasDoubted;
       for (const other of others) other.doubtedMs ??= nowMs;
     }
   }
@@ -246,7 +254,8 @@ export class KnownHost {
    */
   private add(ip: string, nowMs: Millis): KnownAddress | undefined {
     if (this.addresses.length >= HOST_IPS_MAX) {
-      // Any address can replace an IPv6 address, but only an IPv4 address can replace another.
+      // An IPv6 address can always be replaced. An IPv4 address only makes room for another IPv4
+      // address, and only if the MAC address isn't shared.
       const mayReplaceIpv4 = isIpv4(ip) && !this.isShared(nowMs);
       const isReplaceable = (other: KnownAddress) => mayReplaceIpv4 || !isIpv4(other.ip);
       const [oldest] = this.addresses

@@ -1,6 +1,10 @@
 // Holds the hosts that this Pi knows in one subnet, including those that it doesn't publish. It
 // gives each IP address to a single host, decides when hosts are gone, and forgets old ones.
-// `known-host.ts` explains the terms.
+//
+// A proof is a confirmed entry in the kernel's ARP table. A host is "gone" once it has missed
+// several probes, and has been silent for the time in the setting `away_after`. A silent host that
+// wasn't probed enough to be sure is "unchecked". Only one Pi in a subnet, the scanner, probes
+// hosts.
 
 import { HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
 import type { PresenceSpans } from "../mac-to-ip-map.ts";
@@ -83,14 +87,17 @@ export class KnownHosts {
   }
 
   /**
-   * Marks hosts without recent proof as unchecked, on a Pi that can't probe them. The sweep rarely
-   * confirms an unregistered host, so those stay for a while after this Pi stopped scanning
-   * (`scannedMs`), until the next scanner has found them.
+   * Marks hosts without recent proof as unchecked, on a Pi that can't probe them.
+   *
+   * Unregistered hosts are probed rarely, so their proofs may already be old when this Pi stops
+   * scanning (`scannedMs`). They stay for half of `away_after`, so that the next scanner can find
+   * them.
    */
   expireUnconfirmed(nowMs: Millis, scannedMs: Millis): void {
     const { awayAfterMs, registered } = this.rules;
     const isHandingOver = nowMs - scannedMs < awayAfterMs / 2;
     for (const host of this.byMac.values()) {
+      // A host that was seen elsewhere a while ago, and not here since, is taken to have moved.
       host.confirmOldDoubts(nowMs);
       if (host.state !== "here" || (isHandingOver && !registered.has(host.mac))) continue;
       if (nowMs - host.provedMs > awayAfterMs || host.addresses.length === 0) {
@@ -124,8 +131,8 @@ export class KnownHosts {
   }
 
   /**
-   * Returns whether a host that was seen at `seenMs` can be added. If the list is full, it replaces
-   * the host that left first, provided that this host was last seen earlier.
+   * Returns whether a host that was seen at `seenMs` can be added. If the list is full, this
+   * forgets the absent host that was seen longest ago, provided that this was before `seenMs`.
    */
   private makeRoom(seenMs: Millis, nowMs: Millis): boolean {
     if (this.byMac.size < HOSTS_MAX) return true;

@@ -26,7 +26,10 @@ const UUID = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/i;
 export class NameLookups {
   /** For each host, the number of lookups so far, and when the next is due. */
   private readonly tries = new WeakMap<KnownHost, { count: number; nextMs: Millis }>();
-  /** Only hosts in the neighbour table are looked up, because others would need a broadcast. */
+  /**
+   * The kernel's neighbour table, which maps IP addresses to MAC addresses. Only the hosts in it
+   * are looked up, because reaching others would need a broadcast.
+   */
   private neighbours: readonly Neighbour[] = [];
   private routerIp: string | undefined;
   private steppedMs: Millis = -Infinity;
@@ -35,6 +38,7 @@ export class NameLookups {
     private readonly hosts: KnownHosts,
     private readonly networks: LocalNetworks,
     private readonly counters: Counters,
+    /** Whether the office's settings allow this Pi to report a host. */
     private readonly mayShare: (mac: string) => boolean,
   ) {}
 
@@ -44,7 +48,10 @@ export class NameLookups {
     this.routerIp = routerIp;
   }
 
-  /** Starts the lookups that are due, beginning with new hosts. Only the scanner calls this. */
+  /**
+   * Starts the lookups that are due, beginning with new hosts. Only the Pi that scans the subnet
+   * calls this.
+   */
   step(ownSubnet: OwnSubnet, nowMs: Millis): void {
     if (nowMs - this.steppedMs < SECOND_MS) return;
     this.steppedMs = nowMs;
@@ -61,6 +68,8 @@ export class NameLookups {
     const asked = new Set<KnownHost>();
     for (const { host, ip, count } of due) {
       if (asked.size === HOSTS_PER_SECOND) return;
+      // Ask a host with several addresses only once. Also skip this Pi's own addresses and those
+      // behind a router, for which `sourceFor` returns undefined.
       if (asked.has(host) || sourceFor(ip, ownSubnet) === undefined) continue;
       asked.add(host);
       void this.lookUp(host, ip, count, nowMs);
@@ -81,15 +90,19 @@ export class NameLookups {
     ]);
 
     const found = answers.find((answer) => answer !== undefined);
+    // The address may have passed to another host while we waited.
     if (found === undefined || this.hosts.holderOf(ip) !== host) return;
     host.foundName = found;
     tried.nextMs = nowMs + REFRESH_MS;
   }
 
   /**
-   * Returns the servers to ask, which are the first private DNS server and the router. Queries must
-   * stay in the office. A cache on this machine may forward them to a public resolver, and any
-   * server does so for a public address.
+   * Returns the servers to ask, which are the first DNS server with a private address and the
+   * router.
+   *
+   * Queries must stay in the office. So we avoid a DNS cache on this machine, which may forward
+   * them to a public resolver. We also never look up a public address, because any server would
+   * forward that query.
    */
   private dnsServers(ip: string): readonly string[] {
     if (!isPrivate(ip)) return [];

@@ -10,7 +10,10 @@ import { isHostAddress } from "./arp-sweep.ts";
 /** RFC 1918, and the unique local addresses of RFC 4193. */
 const PRIVATE_RANGES = ["private", "uniqueLocal"];
 
-/** A network in which this Pi has an address. IPv6 belongs to the IPv4 subnet of its interface. */
+/**
+ * A network in which this Pi has an address. An IPv6 address is grouped with the IPv4 subnet of the
+ * same interface, if there is one.
+ */
 export interface OwnSubnet {
   readonly subnet: string;
   /** The address that this Pi sends probes from. A wired interface is preferred. */
@@ -18,7 +21,10 @@ export interface OwnSubnet {
   readonly addresses: readonly OwnAddress[];
 }
 
-/** Groups addresses by subnet. VPNs are left out, because their hosts are behind a router. */
+/**
+ * Groups addresses by subnet. Interfaces without a MAC address, such as VPNs, are left out, because
+ * their hosts are behind a router.
+ */
 export function ownSubnets(ownAddresses: readonly OwnAddress[]): readonly OwnSubnet[] {
   // Sort the preferred addresses first: IPv4, then private, then wired.
   const addresses = ownAddresses
@@ -31,8 +37,8 @@ export function ownSubnets(ownAddresses: readonly OwnAddress[]): readonly OwnSub
         compareTexts(left.subnet, right.subnet),
     );
   const subnetOf = (address: OwnAddress) => {
-    const first = addresses.find((other) => other.interface === address.interface) ?? address;
-    return isIpv4(address.ip) ? address.subnet : first.subnet;
+    const preferred = addresses.find((other) => other.interface === address.interface) ?? address;
+    return isIpv4(address.ip) ? address.subnet : preferred.subnet;
   };
 
   return [...groupBy(addresses, subnetOf)].flatMap(([subnet, members]) => {
@@ -50,7 +56,10 @@ export function isPrivate(ip: string): boolean {
   return PRIVATE_RANGES.includes(addressRange(ip) ?? "");
 }
 
-/** Finds a neighbour's subnet by its interface, and by its address if that leaves several. */
+/**
+ * Finds the subnet of a host from the kernel's neighbour table by its interface. If that interface
+ * has several subnets, the host's IP address decides.
+ */
 export function subnetOfNeighbour(
   { ip, interface: name }: Neighbour,
   subnets: readonly OwnSubnet[],

@@ -51,7 +51,10 @@ export class Peers {
   /** Whether the peer has the same router, or has appeared in this Pi's neighbour table. */
   isNear({ macs, routerMac }: SubnetMember): boolean {
     const isSameRouter = routerMac !== undefined && routerMac === this.routerMac;
+    // The virtual MAC address of redundant routers proves nothing, because separate networks can
+    // have the same one.
     if (isSameRouter && !VIRTUAL_ROUTER.test(routerMac)) return true;
+    // `provedMs` is when the neighbour table last confirmed a host, or -Infinity if it never has.
     return macs.some((mac) => (this.hosts.byMac.get(mac)?.provedMs ?? -Infinity) > -Infinity);
   }
 
@@ -63,11 +66,12 @@ export class Peers {
   }
 
   /**
-   * Whether this Pi may take over a peer's reports. An offline peer can't be found by a probe, so
-   * the answer is yes unless there is a sign that it is in another network.
+   * Whether this Pi may take over a peer's reports about hosts. An offline peer can't be found by a
+   * probe, so the answer is yes unless there is a sign that it is in another network.
    */
   mayInheritFrom(peer: SubnetMember, nowMs: Millis): boolean {
     if (this.isNear(peer)) return true;
+    // The peer isn't near, so if both routers are known, they count as different routers.
     const hasOtherRouter = peer.routerMac !== undefined && this.routerMac !== undefined;
     return !hasOtherRouter && !this.isFar(peer, nowMs);
   }

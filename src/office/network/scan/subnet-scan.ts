@@ -1,15 +1,17 @@
-// Finds and reports the hosts of one subnet. Every Pi in the subnet watches its neighbour table,
-// but only one of them, the scanner, probes for hosts. `HostScan` calls these methods regularly:
+// Finds and reports the hosts of one subnet. Every Pi in the subnet watches the kernel's neighbour
+// table (the ARP cache), but only one of them, the scanner, probes for hosts. `HostScan` calls
+// these methods regularly:
 // - `choose` decides whether this Pi is the scanner.
 // - `step` sends the probes that are due.
 // - `read` collects the answers from the neighbour table.
 // - `publish` decides which hosts are here, and tells the other Pis.
 //
-// A scanner that gets no replies at all is called deaf. `known-host.ts` explains the other terms.
+// A proof is a confirmed entry in that table, and a miss is an unanswered probe. A scanner that
+// gets no replies at all is deaf. The sweep probes all addresses in turn, and a hint is an address
+// where a host may just have appeared.
 //
-// The sweep probes all addresses in turn (`arp-sweep.ts`), and a hint is an address where a host
-// may just have appeared (`hints.ts`). `due-probes.ts` lists the reasons for a probe, such as
-// "series", and `arp-probes.ts` lists the budgets that limit probes, such as "main".
+// Separate networks can use the same address range. Another Pi in this subnet is "near" if it is
+// known to be on our network, and "far" if our probes have failed to find it.
 
 import { isLinkLocal } from "#base/ip";
 import type { Hash } from "#base/rendezvous";
@@ -157,6 +159,7 @@ export class SubnetScan {
       if (mac !== undefined) hosts.prove({ mac, ip, provedMs: readMs }, readMs);
     }
 
+    // `sourceFor` returns our own address that reaches an IP address directly, if there is one.
     // Ignore link-local routers, which would match every subnet, even one that has no router.
     this.routerIp = routers.find((ip) => own && !isLinkLocal(ip) && sourceFor(ip, own));
     const router = neighbours.find(({ ip }) => ip === this.routerIp);
@@ -193,7 +196,10 @@ export class SubnetScan {
     this.publisher.publish(aheadMs);
   }
 
-  /** Sends the probes that are due, the most urgent first, as far as the budget allows. */
+  /**
+   * Sends the probes that are due, the most urgent first. Each is charged to a budget that limits
+   * broadcasts: "main" can use the whole rate, "guess" a third, and "spare" what the guesses leave.
+   */
   step(nowMs: Millis): void {
     const { own, probes, sweep } = this;
     if (!this.isScanner || own === undefined) return;
@@ -212,11 +218,15 @@ export class SubnetScan {
       }
     };
 
+    // A series is a run of probes so close together that even a sleeping phone would answer one.
+    // "keep-in" probes a registered host that is halfway to counting as gone.
     probeAll([...this.dueRouter(nowMs), ...due("series")], "main");
     probeAll([...due("new-series"), ...due("keep-in")], "main");
+    // The previous host at these addresses didn't answer, so look for a new one.
     for (const [ip, budget] of probes.unsettled) probeAll([ip], budget);
     probeAll(this.newHostHints.due(nowMs), "guess");
 
+    // These are the uncertain hosts, and registered hosts that may be back at their last address.
     probeAll([...due("recheck"), ...due("check"), ...due("last-address")], "spare");
     probeAll(this.presentHostHints.due(nowMs), "spare");
 
@@ -296,6 +306,8 @@ export class SubnetScan {
     const coverage = new Coverage(context);
     const sameNetworkPeers = (membersBySubnet(context.replica).get(subnet) ?? [])
       .filter(({ pi }) => pi !== context.self)
+      // Another active scanner must be known to be near. Any other Pi only has to show no sign of
+      // being in another network, because it may be offline.
       .filter((peer) =>
         coverage.isScanning(peer.pi, subnet)
           ? peers.isNear(peer)
@@ -308,6 +320,7 @@ export class SubnetScan {
       if (!pis.has(report.by) || report.version <= (host?.version ?? -1)) continue;
       if (host?.state !== "here") this.inherit(report, aheadMs);
       else {
+        // We see this host ourselves, so keep our own evidence, and verify the reported addresses.
         host.version = report.version;
         for (const ip of report.ips) this.hint(ip);
       }

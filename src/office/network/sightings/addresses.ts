@@ -1,10 +1,15 @@
-// Finds the addresses in a program's output by their shape, whichever column they are in.
+// Finds the MAC and IP addresses in a router's list of hosts. It recognises them by their shape,
+// whichever column they are in.
 
 import { isIpv4 } from "#base/ip";
 import { canonicalMac } from "#base/mac";
 import { parseHostIp } from "#firmware-bridge/network/arp-table";
 
-/** A colon after a label, as in `MAC:3c:22:…`, would look like a part of the address. */
+/**
+ * Matches the colon after a label, as in `MAC:3c:22:…`, which would otherwise look like a part of
+ * the address. A label is recognised by a letter that isn't a hex digit (here, the M) among its
+ * last five characters.
+ */
 const LABEL_COLON = /(?<=[g-z][a-f\d]{0,4}):/gi;
 /**
  * Matches `3c:22:fb:01:02:03`, `3c22.fb01.0203` and `3c22fb-010203`. These notations can't be
@@ -31,7 +36,10 @@ export function splitWords(text: string): readonly string[] {
   return spaced.match(/[\p{L}\d](?:[\p{L}\w.:-]*[\p{L}\d])?/gu) ?? [];
 }
 
-/** Returns the different MAC addresses in a line, including those that belong to no host. */
+/**
+ * Returns the distinct MAC addresses in a line, including those that no host can have, such as the
+ * broadcast address.
+ */
 export function findMacs(line: string): readonly string[] {
   const words = splitWords(line);
   const grouped = words.filter((word) => GROUPED_MAC.test(word));

@@ -21,6 +21,7 @@ export interface ArrivedReport {
   readonly elapsedMs: Millis;
   /** The time of the report on the office's clock. */
   readonly wallMs: Millis;
+  /** How long a host can be missing before it counts as gone (the setting `away_after`). */
   readonly awayAfterMs: Millis;
   /** Returns when a host's stay began, if the office already knows that it is here. */
   stayingSince(mac: string): Millis | undefined;
@@ -34,6 +35,7 @@ export function nextHosts(before: Reporter | undefined, report: ArrivedReport): 
   const linesByMac = groupBy(report.listed, ({ mac }) => mac);
   const takenIps = new Set(report.listed.map(({ ip }) => ip));
   const known = new Map(before?.hosts.map((host) => [host.mac, host]));
+  // A host keeps its earlier IP addresses, except those that this report gives to another host.
   const unclaimedIps = (host: ReportedHost | undefined) =>
     host?.ips.filter((ip) => !takenIps.has(ip)) ?? [];
 
@@ -66,6 +68,8 @@ export function nextHosts(before: Reporter | undefined, report: ArrivedReport): 
 
 /** Whether a listed host continues its stay, rather than arriving again. */
 function isStaying(host: ReportedHost, before: Reporter, report: ArrivedReport): boolean {
+  // "reporting" means that there was no gap in the reports. Otherwise, or if the host wasn't here,
+  // it must have been listed recently. Without `lastListed`, it was in the previous report.
   if (host.state === "here" && before.state === "reporting") return true;
   return report.wallMs - (host.lastListed ?? before).wallMs <= report.awayAfterMs;
 }
@@ -84,7 +88,8 @@ function updateMissingHost(
   // A host without `lastListed` was still listed in the previous report.
   const { elapsedMs, wallMs } = host.lastListed ?? before;
   if (before.state !== "reporting") {
-    // Nothing is known about the time without reports, so give the host some time to reappear.
+    // There was a gap in the reports, so we don't know when the host left. Restart its countdown
+    // halfway, which gives it half of `awayAfterMs` to reappear.
     const restartMs = Math.max(0, Math.floor(report.elapsedMs - report.awayAfterMs / 2));
     return { ...host, state: "unchecked", lastListed: { elapsedMs: restartMs, wallMs } };
   }

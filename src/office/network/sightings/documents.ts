@@ -15,7 +15,8 @@ export function reporterDocument(reporter: Reporter): ReporterDocument {
     state,
     last_report: instant(wallMs),
     interval_s: seconds(intervalMs),
-    // `lastListed` is only set for hosts that the last report left out.
+    // Count the hosts in the latest report. `hosts` also contains hosts from earlier reports, and
+    // only those have a `lastListed` time.
     hosts: hosts.filter(({ lastListed }) => lastListed === undefined).length,
   };
 }

@@ -29,7 +29,10 @@ const ABSENT_WORDS = new Set(
 /** An entry that was made by hand stays in its table, whether or not the host is connected. */
 const MANUAL_ENTRY_WORDS = new Set(["permanent", "static", "noarp"]);
 const PRESENT_WORDS = new Set(["reachable", "online", "connected", "bound", "active"]);
-/** These words are so common that they only count after a label such as "status". */
+/**
+ * The states that mean absence after a label such as "status". The last three words are too common
+ * to count without a label.
+ */
 const ABSENT_STATES = new Set([...ABSENT_WORDS, ...MANUAL_ENTRY_WORDS, "free", "backup", "down"]);
 
 /** Captures "free" in `binding state free`, and "bound" in `status=bound`. */
@@ -70,7 +73,8 @@ export function hasAbsentFlags(row: string, legend: Legend): boolean {
   const legendMeanings = new Set(legend.values());
   if (!legendMeanings.has("complete") || legendMeanings.has("incomplete")) return false;
 
-  // An entry that was made by hand is always complete.
+  // An entry that was made by hand always has the flag "complete", so the flag proves nothing. Such
+  // a row needs a word like "reachable" to count as present.
   const isManualEntry = legendMeanings.has("dynamic") && !meanings.includes("dynamic");
   return !meanings.includes("complete") || (isManualEntry && !hasWordOf(row, PRESENT_WORDS));
 }

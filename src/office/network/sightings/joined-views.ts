@@ -1,5 +1,5 @@
-// Merges the hosts that routers and access points report with those that the Pis see themselves.
-// Several sources can know the same host, and may disagree about whether it is here.
+// Merges the hosts that routers and access points ("reporters") list with those that the Pis see
+// themselves. Several sources can know the same host, and may disagree about whether it is here.
 
 import { groupBy } from "#base/group-by";
 import { isInSubnet, isIpv4 } from "#base/ip";
@@ -12,6 +12,7 @@ import type { ReportedHost } from "./tables.ts";
 
 /** The view of one source that has seen a host: a reporter, or all Pis together. */
 interface SourceView extends HostView {
+  /** When the host last arrived, and when it was last seen. */
   readonly stay: NonNullable<HostView["stay"]>;
   /** The host still counts as here, but the last report did not list it. */
   readonly isMissed?: boolean;
@@ -45,6 +46,7 @@ export function withReportedHosts(
 }
 
 function buildSourceView(host: ReportedHost, reporter: Reporter): SourceView {
+  // `lastListed` is only set once a report has left the host out.
   const { mac, ips, name, maker, sinceWallMs, lastListed } = host;
   const decision = decideHostState(host, reporter);
 
@@ -71,6 +73,8 @@ function decideHostState(
   reporter: Reporter,
 ): Pick<HostView, "state" | "reason"> {
   if (reporter.state === "silent") return { state: "unknown", reason: "reporter-silent" };
+  // "awaited" means that no report has arrived since a restart, and "unchecked" that the host
+  // hasn't been listed since a gap in the reports.
   if (reporter.state === "awaited" || host.state === "unchecked") {
     return { state: "unknown", reason: "not-checked" };
   }
@@ -120,7 +124,8 @@ function findDecidingSources(sources: readonly SourceView[]): readonly SourceVie
   if (last === undefined) return [];
   if (last.state !== "unknown") return [last];
 
-  // If a Pi and a router watch the same subnet, either of them can tell that the host has left.
+  // The source that saw the host last can't tell any more, for example because it is a router that
+  // has stopped reporting. Accept "gone" from another source, if it watches the same subnet.
   const gone = sources.find(
     (source) =>
       source.state === "gone" && (coversAddressOf(source, last) || coversAddressOf(last, source)),

@@ -1,10 +1,12 @@
 // Parses the list of hosts that a router or an access point has sent. It is either a table that
 // some program printed, or plain lines of the form `MAC [IP] [NAME]`. Names aren't read from
-// tables.
-//
-// A report that looks incomplete is refused, because the missing hosts would seem to have left.
-//
-// `entries.ts` has examples of tables, and explains their rows, blocks, flags and legends.
+// tables. A report that looks incomplete is refused, because the missing hosts would seem to have
+// left.
+// - A "row" is a table's line with a MAC address in it.
+// - A "block" describes one host in several lines, as nmap does.
+// - A "legend" explains the single-letter flags of rows, as in `Flags: X - disabled, D - dynamic`.
+// - A host is "absent" if it is listed, but a flag or a word such as `STALE` says that it may not
+//   be connected now.
 
 import { utf8 } from "#base/bytes/bytes";
 import { canonicalMac, parseMac } from "#base/mac";
@@ -85,6 +87,8 @@ interface ParsedReport {
 
 /** Returns the hosts of a report, or a message that explains why the whole report is unusable. */
 export function parseSightings(sent: readonly SentSighting[]): Result<ParsedReport> {
+  // An item is a line of text, or an object from a JSON report. Objects become empty lines here, so
+  // that the numbering stays the same, and are validated further down.
   const allLines = sent.map((item, index) =>
     prepareLine(typeof item === "string" ? item : "", index + 1),
   );
@@ -95,7 +99,7 @@ export function parseSightings(sent: readonly SentSighting[]): Result<ParsedRepo
     return err(`The report was ignored, because line ${failure.number} is an error. ${fix}`);
   }
 
-  // The rest of a long line isn't read, so a whole list on one line would lose most of its hosts.
+  // The rest of a long line isn't read, so JSON or XML on one line would lose most of its hosts.
   const isCut = ({ text }: Line) => text.length >= LINE_LENGTH_MAX - 1 && /^[[{<]/.test(text);
   if (lines.some(isCut)) return err(LONG_LINE);
   if (readLegend(lines).size === 0 && lines.some(needsLegend)) return err(NO_LEGEND);
@@ -111,6 +115,7 @@ export function parseSightings(sent: readonly SentSighting[]): Result<ParsedRepo
     else if (parsed !== undefined) rejected.push({ line: index + 1, detail: parsed.error });
   }
 
+  // A report without any host is only accepted if it is explicitly empty and has no invalid line.
   const isEmptyList = sent.length === 0 || lines.some(({ text }) => text === NO_HOSTS);
   if (entries.size === 0 && (!isEmptyList || rejected.length > 0)) {
     return err(explainRefusal(lines, rejected));
@@ -123,7 +128,8 @@ export function parseSightings(sent: readonly SentSighting[]): Result<ParsedRepo
 
 /**
  * Blanks the line in which a scanning program names its own interface. The MAC address in that line
- * would make a failed scan look successful.
+ * would make a failed scan look successful. Only the first line with a MAC address can be such a
+ * banner, and only if no later one looks the same.
  */
 function clearBanner(lines: readonly Line[]): readonly Line[] {
   const [first, ...others] = lines.filter(({ macs }) => macs.length > 0);

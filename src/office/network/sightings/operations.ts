@@ -1,5 +1,8 @@
 // The API operations through which routers and access points report their hosts, and through which
-// these reporters are listed and removed.
+// these reporters are listed and removed. Each host in a report is called a "sighting".
+//
+// The names of reporters and buildings follow the same rules as the names of rooms, which is why
+// this file uses `isRoomName` and `roomKey`.
 
 import * as v from "valibot";
 import { itemGone } from "#base/problems/refusals";
@@ -76,6 +79,8 @@ export const sightingOperations: readonly Operation<Network>[] = [
       const building = query.building ?? caller.building;
       const replaced = findReporter(reporter, network);
       checkBuilding(caller, building);
+      // The report replaces the previous one of this name, so the caller needs access to that one
+      // too.
       if (replaced !== undefined) checkBuilding(caller, replaced.building);
 
       const intervalMs = query.interval_s ? Number(query.interval_s) * SECOND_MS : undefined;
@@ -125,6 +130,7 @@ export const sightingOperations: readonly Operation<Network>[] = [
     },
     run: ({ params, caller }, network) => {
       const { key, name, version } = requireReporter(params.reporter, network);
+      // This hides the reports up to the current version. A later report has a higher version.
       return caller.change([removedReporterTable.change(key, { name, version })]);
     },
   }),

@@ -1,5 +1,11 @@
-// Reads the current reporters (routers and access points) and their hosts from the replica. A
-// reporter can send to any Pi, so several Pis may have rows for it. The highest version wins.
+// Reads the current reporters (routers and access points) and their hosts from the replica.
+//
+// A reporter can send to any Pi, so several Pis may have rows for it. Each report gets a higher
+// version number, and the row with the highest version wins. Removing a reporter hides all versions
+// so far, so it reappears with its next report.
+//
+// The functions that are wrapped in `ofTables` cache their result until one of those tables
+// changes.
 
 import { groupBy } from "#base/group-by";
 import { parseMac } from "#base/mac";
@@ -43,7 +49,8 @@ export function currentReporters({
   const nowMs = clock.monotonicMs();
   return lastReports(replica).map(({ key, value, origin, heardMs }) => {
     const ageMs = nowMs - heardMs;
-    // An offline Pi's row can arrive here long after it was written, and must not look fresh.
+    // An offline Pi's row can arrive here long after it was written, and must not look fresh. It
+    // therefore counts as at least as old as our last contact with that Pi.
     const quietMs = Math.max(ageMs, unreachedMs(replica, self, nowMs, origin));
     const isSilent = quietMs > value.intervalMs * SILENT_INTERVALS + SILENT_SLACK_MS;
     return {
@@ -69,7 +76,7 @@ export const lastReports = ofTables([reporterTable, removedReporterTable], (repl
   ),
 );
 
-/** Returns the winning row of `reportedHostsTable` for each group of hosts. */
+/** A reporter's hosts are split into groups, one per row. Returns each group's winning row. */
 export const currentGroups = ofTables([reportedHostsTable, removedReporterTable], (replica) =>
   latestOfEachKey(reportedHostsTable.rows(replica)).filter(
     ({ key, value }) => value.version > removedVersion(replica, key.reporter),
@@ -83,6 +90,7 @@ const hostsByReporter = ofTables([reportedHostsTable, removedReporterTable], (re
   );
 });
 
+/** Drops malformed addresses and sanitises names. The result is cached for each stored list. */
 const validHosts = oncePer((hosts: readonly ReportedHost[]): readonly ReportedHost[] =>
   hosts
     .filter(({ mac }) => parseMac(mac) === mac)

@@ -1,8 +1,12 @@
 // Stores the lists of hosts that reporters (routers and access points) send to this Pi.
 //
-// A reporter can send to any Pi. Its hosts are divided into groups, with one row for each group.
-// The receiving Pi compares a list with the rows of all Pis, and only writes the groups that
-// differ. If that Pi goes offline, its rows stay valid for as long as the reports reach another Pi.
+// A reporter can send to any Pi. Its hosts are divided into groups, with one replicated row for
+// each group. The receiving Pi compares a list with the rows of all Pis, and only writes the groups
+// that differ. For each group, the row with the highest `version` is the current one. If that Pi
+// goes offline, its rows stay valid for as long as the reports reach another Pi.
+//
+// A reporter is "reporting" until its reports stop, and then "silent". It is "awaited" if its Pi
+// has restarted since the last report, and can't tell how old that report is.
 
 import { equalBytes } from "#base/bytes/bytes";
 import { groupBy } from "#base/group-by";
@@ -84,7 +88,7 @@ export class Sightings implements Service {
     if (this.settings.neighbours.record === "none") return [];
     return currentReporters(this.context).map((reporter) => ({
       ...reporter,
-      hosts: this.keptHosts(reporter.hosts, reporter),
+      hosts: this.allowedHosts(reporter.hosts, reporter),
     }));
   }
 
@@ -92,12 +96,14 @@ export class Sightings implements Service {
   async receive({ name, building, intervalMs, listed }: SentReport): Promise<void> {
     const { context } = this;
     const key = roomKey(name);
-    const makers = await this.lookUpMakers(listed, this.admit(key));
+    const makers = await this.lookUpMakers(listed, this.findAllowedReporter(key));
 
     // Read the reporter again, because it may have changed during the lookup. Include rows from
     // this Pi's previous run that only other Pis still had.
     context.mesh.mergeFormerIncarnation();
-    const before = this.admit(key);
+    const before = this.findAllowedReporter(key);
+
+    // `elapsedMs` adds up the times between the reports, to measure durations without a wall clock.
     const elapsedMs = Math.round(before === undefined ? 0 : before.elapsedMs + before.ageMs);
     const reportState = {
       state: "reporting" as const,
@@ -105,7 +111,8 @@ export class Sightings implements Service {
       wallMs: Math.min(WALL_MS_MAX, Math.max(0, Math.floor(officeWallMs(context)))),
     };
 
-    // The current stays are only computed if a host has just arrived.
+    // A "stay" is a host's current visit to the office. The stays are only computed if a host has
+    // just arrived.
     let stays: ReadonlyMap<string, Millis | undefined> | undefined;
     const stayingSince = (mac: string) => {
       stays ??= this.currentStays();
@@ -115,9 +122,10 @@ export class Sightings implements Service {
     const hosts = nextHosts(before, { ...reportState, listed, makers, awayAfterMs, stayingSince });
     const changed = this.findChangedGroups(
       key,
-      this.limitToQuota(key, this.keptHosts(hosts, reportState)),
+      this.limitToQuota(key, this.allowedHosts(hosts, reportState)),
     );
 
+    // Skip a report that closely follows the previous one and changes nothing.
     const isRepeated = before?.state === "reporting" && before.ageMs < REPORT_MS_MIN;
     const hasNewInterval = intervalMs !== undefined && intervalMs !== before?.intervalMs;
     if (changed.length === 0 && isRepeated && !hasNewInterval && building === before.building) {
@@ -125,7 +133,7 @@ export class Sightings implements Service {
     }
 
     // Write one row for each changed group, and one for the reporter itself.
-    this.checkLimits(key, changed.length + 1);
+    this.reserveRows(key, changed.length + 1);
     const version = this.nextVersion(key);
     for (const { group, members } of changed) {
       const row = { version, hosts: members };
@@ -171,7 +179,7 @@ export class Sightings implements Service {
     const wiped: ReportedHost[] = [];
     for (const { key, value, entry } of reportedHostsTable.rowsIn(replica.state(self))) {
       const reporter = reporters.get(key.reporter);
-      const hosts = reporter === undefined ? [] : this.keptHosts(value.hosts, reporter);
+      const hosts = reporter === undefined ? [] : this.allowedHosts(value.hosts, reporter);
       wiped.push(...value.hosts.filter((host) => !hosts.includes(host)));
 
       if (reporter === undefined || !current.has(entry)) reportedHostsTable.delete(context, key);
@@ -180,8 +188,9 @@ export class Sightings implements Service {
       }
     }
 
-    // Only rewrite the database file if recording is restricted. Hosts are forgotten often, and
-    // rewriting it each time would wear out the SD card.
+    // Erase the dropped hosts from the disk too. Only rewrite the whole database file, rather than
+    // just its log, if the office doesn't record all hosts. Hosts are forgotten often, and
+    // rewriting the file each time would wear out the SD card.
     const isRestricted = this.settings.neighbours.record !== "all";
     if (wiped.length > 0) mesh.erase(isRestricted ? "file" : "log");
   }
@@ -191,7 +200,7 @@ export class Sightings implements Service {
   }
 
   /** Returns what is known of a reporter, if anything. Throws `Refused` if it may not report. */
-  private admit(key: string): Reporter | undefined {
+  private findAllowedReporter(key: string): Reporter | undefined {
     if (this.settings.neighbours.record === "none") {
       const fix = 'An administrator can change "Hosts to record" in the settings.';
       throw new Refused(409, `This office does not record hosts. ${fix}`);
@@ -206,7 +215,11 @@ export class Sightings implements Service {
     return known;
   }
 
-  private checkLimits(reporter: string, rows: number): void {
+  /**
+   * Counts `rows` against the rate limit. Throws `Refused` if they exceed it, or if this Pi is too
+   * full.
+   */
+  private reserveRows(reporter: string, rows: number): void {
     const { replica, self, clock } = this.context;
 
     // No group has this number, so this asks whether there is space for an additional row.
@@ -249,7 +262,7 @@ export class Sightings implements Service {
   }
 
   /** Returns the hosts that the settings `neighbours.record` and `neighbours.keep` allow. */
-  private keptHosts(
+  private allowedHosts(
     hosts: readonly ReportedHost[],
     reporter: Pick<Reporter, "state" | "wallMs">,
   ): readonly ReportedHost[] {
@@ -257,6 +270,8 @@ export class Sightings implements Service {
     const registered = registeredMacs(this.context.replica);
     const wallMs = reporter.state === "reporting" ? reporter.wallMs : this.context.clock.wallMs();
 
+    // `lastListed` is only set once a report leaves the host out. Any other host is as recent as
+    // the last report.
     const isRecent = ({ lastListed }: ReportedHost) =>
       wallMs - (lastListed ?? reporter).wallMs <= keepMs;
     return hosts.filter((host) => registered.has(host.mac) || (record === "all" && isRecent(host)));
@@ -287,6 +302,7 @@ export class Sightings implements Service {
     const kept = sorted.filter(({ mac }, index) => index < most || registered.has(mac));
     const firstDropped = sorted[kept.length];
     if (firstDropped?.state === "here") {
+      // A host that is present had to be dropped, so report that as a problem.
       this.context.counters.reached(fault("too-many-reported-hosts", { most }));
     }
     return kept;
@@ -303,6 +319,10 @@ export class Sightings implements Service {
     })).filter(({ group, members }) => !isSame(members, stored.get(group) ?? []));
   }
 
+  /**
+   * Returns a version above all of a reporter's rows on any Pi, and above the version at which an
+   * administrator removed it, so that the new rows win.
+   */
   private nextVersion(reporter: string): number {
     const { replica } = this.context;
     const rows = [

@@ -1,4 +1,7 @@
 // The replicated tables for reporters (routers and access points) and the hosts that they report.
+//
+// `lists` names the live lists that dashboards receive again when a table changes. `isRoutine`
+// allows a short delay for that, and `isSavedSeldom` lets saving to disk wait for 15 minutes.
 
 import * as v from "valibot";
 import { many, nested, oneOf, optional, record, text, uint } from "#base/bytes/tlv";
@@ -13,7 +16,10 @@ export const INTERVAL_MS_MAX = HOUR_MS;
 
 const reporterRecord = record({
   name: text(1, TEXT_BYTES_MAX),
-  /** Counts the reporter's reports on all Pis, so that the latest wins whatever the clocks say. */
+  /**
+   * Increases with each report, whichever Pi receives it, so the latest wins even if clocks are
+   * wrong.
+   */
   version: uint(2, VERSION_MAX),
   /** "awaited" means that the Pi has restarted since the report, and can't tell its age. */
   state: oneOf(3, ["reporting", "awaited", "silent"] as const),
@@ -27,7 +33,10 @@ const reporterRecord = record({
 });
 export type ReporterRecord = Parameters<typeof reporterRecord.encode>[0];
 
-/** The last report that a Pi received from each reporter. An unchanged report writes only this. */
+/**
+ * Describes the last report that a Pi received from each reporter. If a report's hosts haven't
+ * changed, this is the only table that is written.
+ */
 export const reporterTable = singleWriterTable({
   name: "reporter",
   key: nameKey,

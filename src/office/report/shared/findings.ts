@@ -21,7 +21,10 @@ export const FINDING_TYPES = [
 ] as const;
 export type FindingType = (typeof FINDING_TYPES)[number];
 
-/** The fields of a finding's document that its sentence depends on. */
+/**
+ * Something notable in a report, such as rooms that were too cold. It names some rooms, each with a
+ * value in hours ("h") or from 0 to 1 ("share"), and only counts the `other_rooms`.
+ */
 interface Finding {
   readonly type: FindingType;
   readonly unit: "h" | "share";
@@ -53,6 +56,7 @@ function findingSentence(finding: Finding, formats: Formats): string {
 
 /** The fields of a report's document that its sentences depend on. */
 interface Report {
+  /** `data` is the fraction of the period for which there are readings. */
   readonly office: { readonly data: number | null };
   readonly findings: readonly Finding[];
 }

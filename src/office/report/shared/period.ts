@@ -41,7 +41,7 @@ export function parsePeriod(text: string, zone: string, nowMs: Millis): ReportPe
   const [year, number = 0] = text.match(/\d+/g)?.map(Number) ?? [];
   const offset = text.startsWith("last") ? -1 : 0;
 
-  // 4 January is always in the first week.
+  // Count from 4 January, which is always in both the first ISO week and the first month.
   const first = year
     ? unit.start(new Temporal.PlainDate(year, 1, 4), number - 1)
     : unit.start(today, offset);
@@ -54,6 +54,7 @@ export function parsePeriod(text: string, zone: string, nowMs: Millis): ReportPe
     name,
     previous: unit.nameOf(unit.start(first, -1)),
     next: unit.nameOf(next),
+    // `timeOnDay` returns local midnight on the day that is this many days from today.
     fromMs: timeOnDay(zone, nowMs, today.until(first).days),
     toMs: timeOnDay(zone, nowMs, today.until(next).days),
   };

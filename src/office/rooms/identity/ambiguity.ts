@@ -22,6 +22,7 @@ export function checkNameIsUnambiguous(
   const found = roomsCalled(text, rooms);
   if (found.length < 2) return;
 
+  // A label tells rooms with the same name apart, as in "Kitchen (floor 2)".
   const labels = namesakeLabels(rooms);
   const listed = found.slice(0, LISTED_MAX).map((room) => {
     const label = labels.get(room) ?? rooms.find((known) => known.room === room)?.name ?? room;

@@ -15,9 +15,11 @@ interface Place {
 const LISTED_MAX = 20;
 
 /**
- * Returns a floor or a building with the spelling that its rooms use. A floor is returned together
- * with its building. The building "" selects the rooms that have no building. Throws `Refused` with
- * 422 if the place is unknown or ambiguous.
+ * Looks up a floor or a building, ignoring case and accents, and returns it with the spelling that
+ * its rooms use. A floor is returned together with its building. To select a floor whose rooms have
+ * no building, pass the building "".
+ *
+ * Throws `Refused` with 422 if the place is unknown, or if several buildings have that floor.
  */
 export function knownPlace({ floor, building }: Place, rooms: readonly KnownRoom[]): Place {
   if (!floor && !building) return {};

@@ -46,8 +46,9 @@ export function freeKey(
   isFree: (key: string) => boolean,
 ): string {
   const nameKey = roomKey(name);
-  const needsNoBuilding = !building || `-${nameKey}-`.includes(`-${roomKey(building)}-`);
-  const baseKey = needsNoBuilding ? nameKey : roomKey(`${nameKey} ${building}`);
+  // Don't repeat a building that is already part of the name, as in "Boston kitchen".
+  const needsNoSuffix = !building || `-${nameKey}-`.includes(`-${roomKey(building)}-`);
+  const baseKey = needsNoSuffix ? nameKey : roomKey(`${nameKey} ${building}`);
 
   const readable = [baseKey, ...(floor ? [roomKey(`${baseKey} ${floorText(floor)}`)] : [])];
   let key = readable.find(isFree);
@@ -85,9 +86,11 @@ export function labelOf({ room, name, label }: KnownRoom): string {
 function distinction(room: KnownRoom, namesakes: readonly KnownRoom[]): string {
   const inBuilding = namesakes.filter(({ building }) => isSamePart(building, room.building));
   const onFloor = inBuilding.filter(({ floor }) => isSamePart(floor, room.floor));
-  // Both sides of a network partition can give the same name to a room in the same place.
+  // If even the floor is the same, only the key (`room.room`) differs. This can happen when both
+  // sides of a network partition give a room the same name.
   if (onFloor.length > 1) return room.room;
 
+  // Name the building if a namesake is in another one, and the floor if a namesake is in this one.
   const parts = [
     inBuilding.length < namesakes.length && room.building,
     inBuilding.length > 1 && room.floor && floorText(room.floor),

@@ -14,9 +14,11 @@ const FLOOR_AFTER = /^(-?\d+)(?:st|nd|rd|th|\.?º)? (?:floor|level|piso|andar)$/
 const LISTED_MAX = 20;
 
 /**
- * Splits a text such as "Kitchen, floor 3" or "Office, Boston" into a name and a place. If the
- * place is unknown, the whole text becomes the name. However, if an existing room's name is
- * followed by an unknown place, this throws `Refused` with 422.
+ * Splits a text such as "Kitchen, floor 3" or "Office, Boston" into a name and a place, which is a
+ * floor, a building or both.
+ *
+ * If the place isn't recognised, as in "Sales, East", the whole text becomes the name. However, if
+ * a room called "Sales" already exists, this throws `Refused` with 422.
  */
 export function parseNameAndPlace(
   text: string,
@@ -28,6 +30,7 @@ export function parseNameAndPlace(
   const places = rest.map((part) => parsePlace(part, rooms));
   if (!places.includes(undefined)) return Object.assign({ name }, ...places);
 
+  // Find the rooms with this name, ignoring case, accents and punctuation.
   const namesakes = rooms.filter((room) => plainName(room) === roomKey(name));
   if (namesakes.length === 0) return { name: text };
 
@@ -41,6 +44,7 @@ export function parseNameAndPlace(
   );
 }
 
+/** Recognises a numbered floor, or the name of a building or floor that an existing room is in. */
 function parsePlace(text: string, rooms: readonly KnownRoom[]): RoomPlace | undefined {
   const number = (FLOOR_BEFORE.exec(text) ?? FLOOR_AFTER.exec(text))?.[1];
   if (number !== undefined) return { floor: number };

@@ -1,10 +1,12 @@
 // Works out the details of each room, such as its name, floor and building. They come from
-// administrators, from the Pis' configuration files and from pushed readings. Each Pi publishes the
-// last two with `RoomDirectory`, and `roomDetails` merges all of them.
+// administrators (`roomTable`), from the Pis' configuration files and from readings that scripts
+// push. Each Pi publishes the last two in its only row of `configuredRoomsTable`, and `roomDetails`
+// merges all of them.
 //
-// In a published room, `room` is the key that the Pi has decided on. `inFile` is the name in the
-// Pi's configuration file, converted to a key, and is only set for the Pi's own room. The two can
-// differ, as in `kitchen-boston` and `kitchen`.
+// Each Pi has to decide which room its file means. Suppose that two files say "Kitchen", but name
+// different buildings. The Pi that joined first gets the key `kitchen`, and the other chooses a key
+// such as `kitchen-boston`. It publishes `{ room: "kitchen-boston", inFile: "kitchen" }`. Only the
+// room from a Pi's file has `inFile`, and a room from a reading has the flag `pushed: 1`.
 
 import type { Change } from "#base/change";
 import type { NodeId } from "#base/id";
@@ -57,8 +59,9 @@ export function roomDetails(office: Office): ReadonlyMap<string, RoomDetails> {
 }
 
 /**
- * Returns the changes that keep Pis in their rooms when an administrator edits a room. Without
- * them, a Pi whose file says "Sales" couldn't tell that its own room has just been renamed.
+ * Returns the changes that keep Pis in their rooms when an administrator edits a room. If "Sales"
+ * is renamed to "Support", a Pi whose file still says "Sales" would no longer recognise its room.
+ * So we "confirm" the Pi's current room key in `confirmedRoomTable`, and the Pi keeps using it.
  */
 export function confirmationChanges(changes: readonly Change[], office: Office): Change[] {
   const { replica } = office;
@@ -127,8 +130,8 @@ export class RoomDirectory implements Service {
       this.decideSoon(),
     );
 
-    this.check();
-    mesh.every(CHECK_MS, () => this.check());
+    this.moveDevicesAndPublish();
+    mesh.every(CHECK_MS, () => this.moveDevicesAndPublish());
   }
 
   stop(): void {
@@ -150,11 +153,11 @@ export class RoomDirectory implements Service {
     this.cancelDecision ??= this.context.timers.set(GATHER_MS, () => {
       this.cancelDecision = undefined;
       this.decide(this.room);
-      this.check();
+      this.moveDevicesAndPublish();
     });
   }
 
-  private check(): void {
+  private moveDevicesAndPublish(): void {
     this.moveDevices();
     this.writeConfigured();
   }
@@ -192,6 +195,7 @@ export class RoomDirectory implements Service {
     context.use(nodesFeature).naming.setConfiguredRoom(this.room);
   }
 
+  /** Returns another Pi's room, or an empty array (for `flatMap`) if its room is unknown. */
   private roomOfOtherPi(pi: NodeId): KnownRoom | [] {
     const fromFile = configuredBy(this.context, pi).find((configured) => configured.inFile);
     const room = fromFile?.room ?? nodeRoom(this.context.replica, pi);
@@ -204,6 +208,8 @@ export class RoomDirectory implements Service {
   private moveDevices(): void {
     const { context, formerRoom: left, room } = this;
     this.formerRoom = undefined;
+    // `naming.room` is the room that this node is really in. It differs from the room in the file
+    // if an administrator has moved the node, and the devices then stay where they are.
     if (left === undefined || context.use(nodesFeature).naming.room !== room) return;
 
     context.log.write("info", `the configured room has changed from ${left} to ${room}`);
@@ -242,8 +248,9 @@ export class RoomDirectory implements Service {
 
     const { room, context } = this;
     const { floor, building, room: inFile } = context.config.node;
-    const byDefault = room === inFile ? undefined : nameOfRoomKey(inFile);
-    const name = context.config.roomNames.get(inFile) ?? byDefault;
+    // A room with a longer key, such as `kitchen-boston`, should still be called "Kitchen".
+    const defaultName = room === inFile ? undefined : nameOfRoomKey(inFile);
+    const name = context.config.roomNames.get(inFile) ?? defaultName;
     const fromFile = { room, name, floor, building, inFile };
 
     const { room: present } = context.use(nodesFeature).naming;

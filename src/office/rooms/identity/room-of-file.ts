@@ -1,8 +1,9 @@
-// Decides which room a Pi's configuration file means. The file has a name and a place, but no key.
+// Decides which room a Pi's configuration file means. The file gives a name ("Kitchen") and a place
+// (a floor and a building). Rooms are identified by a key ("kitchen"), which is their `room` field.
 //
 // Each Pi decides for itself, and publishes the result. It may do so before it has heard from the
-// office, so it decides again when it learns more. If two files with different places have chosen
-// the same key, the Pi that joined the office later takes another one.
+// office, so it decides again when it learns more. For example, if the Pis in the kitchens of
+// floors 1 and 2 have both chosen "kitchen", the one that joined later moves to "kitchen-floor-2".
 
 import { roomKey } from "#base/text/room-name";
 import type { KnownRoom } from "../views.ts";
@@ -37,6 +38,7 @@ export function roomOfFile(
   others: OtherRooms,
 ): string {
   const { stored, ofEarlierPis, confirmed } = others;
+  // `roomKey` and `plainName` both normalise a name, ignoring case, accents and punctuation.
   const wantedName = roomKey(file.name);
 
   // A file can also name a room by its key.
@@ -46,6 +48,7 @@ export function roomOfFile(
   // A key is contested if an earlier Pi uses it for a room on another floor or in another building.
   const isContested = (key: string) =>
     ofEarlierPis.some((room) => room.room === key && contradicts(room, file));
+  // A key is usable unless it stands for another place, or for an existing room with another name.
   const mayUseKey = (key: string) => {
     const row = stored.get(key);
     if (isContested(key) || (row && contradicts(row, file))) return false;
@@ -58,7 +61,8 @@ export function roomOfFile(
   if (currentKey !== undefined && currentKey === confirmed && !isContested(currentKey))
     return currentKey;
 
-  // Look for existing rooms with the file's name and place.
+  // Look for existing rooms with the file's name and place. In `matches`, a missing floor fits any
+  // floor. In `onFloor`, the floors must be equal.
   const existing = [
     ...[...stored.values()].filter(({ deleted }) => !deleted),
     ...ofEarlierPis.filter(({ room }) => !stored.has(room)),
@@ -69,14 +73,16 @@ export function roomOfFile(
   const onFloor = matches.filter(({ floor }) => isSamePart(floor, file.floor));
 
   if (currentKey !== undefined && mayUseKey(currentKey)) {
-    // If nothing else uses the Pi's room, the Pi only leaves it for a room that is clearly the
-    // same.
+    // The Pi stays if an administrator or an earlier Pi also has its room. Otherwise, it moves to a
+    // match on the same floor, or to the only match that an administrator has stored, if there is
+    // one.
     const isShared = existing.some(({ room }) => room === currentKey);
     const better = onFloor[0] ?? onlyRoom(matches.filter(({ room }) => stored.has(room)));
     return isShared ? currentKey : (better?.room ?? currentKey);
   }
 
-  // The Pi has no usable key, so it joins a matching room, or otherwise starts a new one.
+  // The Pi has no usable key, so it joins a matching room. Failing that, it takes the first usable
+  // key of "kitchen", "kitchen-floor-2", "kitchen-2" and so on.
   return (onFloor[0] ?? onlyRoom(matches))?.room ?? freeKey(file.name, file, mayUseKey);
 }
 

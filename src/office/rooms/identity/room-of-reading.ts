@@ -1,7 +1,9 @@
 // Decides which room a pushed reading belongs to. The Pi has to do this, because a script with a
 // push token can't look rooms up.
 //
-// A room's default sensor is the push sensor that is named after it, such as `script-sales`.
+// A room keeps its key when it is renamed. So if "Sales" becomes "Support", its key is still
+// `sales`, and another room can take the name "Sales". A room's default sensor is the push sensor
+// that is named after it, such as `script-sales`. `sensorOfRoom` returns that ID.
 
 import { nameOfRoomKey, roomKey } from "#base/text/room-name";
 import type { Device } from "../../devices/devices.ts";
@@ -20,28 +22,29 @@ interface Address {
 /**
  * Returns the sensor and the room key for a reading. An unknown room is returned as it was written.
  * Throws `Refused` if several rooms have the name.
- *
- * A room's default sensor follows the room's name. For example, if `script-sales` isn't in the room
- * that is now called "Sales", the reading goes to the sensor that is named after that room's key.
  */
 export function addressOfReading(
   { sensor, room: text }: Address,
   rooms: Rooms,
-  find: (sensor: string) => Device | undefined,
+  findDevice: (sensor: string) => Device | undefined,
 ): Address {
   if (text === undefined) return { sensor };
 
-  const sensorRoom = find(sensor)?.room;
+  const sensorRoom = findDevice(sensor)?.room;
   const isDefaultSensor = sensor === sensorOfRoom(text);
   if (sensorRoom === text && !isDefaultSensor) return { sensor, room: sensorRoom };
 
   const room = findCurrentRoom(text, rooms);
   if (room === undefined) {
-    // A key begins with its room's original name, so a script keeps working after a rename.
+    // No room has this name now, but the sensor's room may have had it before a rename. A key
+    // begins with its room's original name, so we can recognise that case, and the script keeps
+    // working.
     const isRenamed = sensorRoom !== undefined && `${sensorRoom}-`.startsWith(`${roomKey(text)}-`);
     return { sensor, room: isRenamed ? sensorRoom : text };
   }
 
+  // Suppose that `script-sales` is in the former Sales room, and the room with the key `annex` is
+  // now called "Sales". A reading for "Sales" then goes to `script-annex`.
   const isElsewhere = isDefaultSensor && sensorRoom !== undefined && sensorRoom !== room;
   return { sensor: isElsewhere ? sensorOfRoom(room) : sensor, room };
 }
@@ -50,7 +53,8 @@ export function addressOfReading(
 function findCurrentRoom(text: string, rooms: Rooms): string | undefined {
   const known = rooms.known();
 
-  // Leave out a room that has the text as its key, but has since been renamed.
+  // Leave out a room that has the text as its key, but has since been renamed. `plainName` returns
+  // a room's current name in the form of a key.
   const others = known.filter(
     (candidate) => candidate.room !== text || plainName(candidate) === text,
   );

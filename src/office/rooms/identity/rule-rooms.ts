@@ -1,6 +1,6 @@
-// Finds the rooms that rules refer to. A rule can be written before its room exists, and then has
-// the room's name instead of its key. The two differ if a Pi or a script later adds the room in a
-// building, as in `pantry-boston`.
+// Finds the rooms that the office's alert and switching rules refer to. A rule can be written
+// before its room exists, and then has the room's name instead of its key. For example, a rule says
+// `pantry`, and a Pi later adds that room in the Boston building, with the key `pantry-boston`.
 
 import type { Rule } from "#config/shared/rule";
 import { findRoom } from "../find-room.ts";
@@ -12,8 +12,8 @@ interface KnownRooms {
 }
 
 export class RuleRooms {
-  private written: readonly Rule[] = [];
-  private known: readonly KnownRoom[] = [];
+  private lastRules: readonly Rule[] = [];
+  private lastRooms: readonly KnownRoom[] = [];
   private resolved: readonly Rule[] = [];
 
   constructor(private readonly rooms: KnownRooms) {}
@@ -25,17 +25,18 @@ export class RuleRooms {
     if (written.every(({ room }) => room === undefined)) return written;
 
     const known = this.rooms.known();
-    if (written === this.written && known === this.known) return this.resolved;
+    if (written === this.lastRules && known === this.lastRooms) return this.resolved;
 
     const resolved = written.map((rule) => {
+      // The key of a deleted room isn't looked up, because it could match another room's name.
       if (rule.room === undefined || this.rooms.isDeleted(rule.room)) return rule;
       return { ...rule, room: findRoom(rule.room, known) ?? rule.room };
     });
-    const hasMoved = resolved.some(({ room }, index) => room !== this.resolved[index]?.room);
-    if (written !== this.written || hasMoved) this.resolved = resolved;
+    const hasChangedKey = resolved.some(({ room }, index) => room !== this.resolved[index]?.room);
+    if (written !== this.lastRules || hasChangedKey) this.resolved = resolved;
 
-    this.written = written;
-    this.known = known;
+    this.lastRules = written;
+    this.lastRooms = known;
     return this.resolved;
   }
 }

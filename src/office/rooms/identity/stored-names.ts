@@ -44,7 +44,8 @@ export function withRoomKeys(
 ): readonly Change[] {
   let rooms: readonly KnownRoom[] | undefined;
   return changes.map(({ key, value }) => {
-    const keyOf = (field: string, text: unknown) => {
+    const toRoomKey = (field: string, text: unknown) => {
+      // Keep a deleted room's key as it is, so that it isn't taken for the name of another room.
       if (typeof text !== "string" || office.isDeleted(text)) return text;
       rooms ??= roomsAfter(changes, office.known());
       return storedKey(text, rooms, [...key.split("/"), field]);
@@ -54,9 +55,9 @@ export function withRoomKeys(
       const { room, for_rooms: servedRooms } = settings;
       return {
         ...settings,
-        ...(room !== undefined && { room: keyOf("room", room) }),
+        ...(room !== undefined && { room: toRoomKey("room", room) }),
         ...(Array.isArray(servedRooms) && {
-          for_rooms: servedRooms.map((name) => keyOf("for_rooms", name)),
+          for_rooms: servedRooms.map((name) => toRoomKey("for_rooms", name)),
         }),
       };
     };
@@ -86,8 +87,10 @@ export function resolveWaitingRules(changes: readonly Change[], office: Rooms): 
     if (!key.startsWith("rules.") || written.has(entryKey) || !isMapping(value)) return [];
 
     const { room: text } = value;
+    // Skip a rule that already refers to a room by its key, even if that room has been deleted.
     if (typeof text !== "string" || keys.has(roomKey(text)) || office.isDeleted(text)) return [];
 
+    // Try the names from before the edit first, in case the edit renames the rule's room.
     const room = findRoom(text, office.known()) ?? findRoom(text, rooms);
     return room === undefined ? [] : { key: entryKey, value: { value: { ...value, room } } };
   });
@@ -95,16 +98,22 @@ export function resolveWaitingRules(changes: readonly Change[], office: Rooms): 
 
 /**
  * Returns the key to store for a room's name. An unknown name is kept as it is, because a rule may
- * be written before its room has a Pi.
+ * be written before its room has a Pi. `errorPath` locates the field in an error.
  */
-function storedKey(text: string, rooms: readonly KnownRoom[], place: readonly string[]): string {
+function storedKey(
+  text: string,
+  rooms: readonly KnownRoom[],
+  errorPath: readonly string[],
+): string {
   const found = findRoom(text, rooms);
   if (found !== undefined) return found;
 
-  checkNameIsUnambiguous(text, rooms, place);
+  checkNameIsUnambiguous(text, rooms, errorPath);
+  // A room keeps its key when it is renamed. So if no room is called "Lab", but one has the key
+  // `lab`, the text is that room's former name.
   const renamed = rooms.find(({ room }) => room === roomKey(text));
   if (renamed === undefined) return text;
 
   const why = refusal("room-renamed", { name: text, current: String(renamed.name) });
-  throw new Refused(422, why, [mistakeAt(place, why)]);
+  throw new Refused(422, why, [mistakeAt(errorPath, why)]);
 }

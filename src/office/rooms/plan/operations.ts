@@ -1,6 +1,8 @@
 // The API operations for floor plans. A plan is a picture of a floor with its rooms' positions.
 //
-// Calling `table.change(key)` without a value builds a change that deletes the row.
+// The office has a fixed number of slots for pictures, and each picture's bytes are split over
+// several rows of `picturePartTable`. Calling `table.change(key)` without a value builds a change
+// that deletes the row.
 
 import { base64 } from "@scure/base";
 import * as v from "valibot";

@@ -1,5 +1,5 @@
-// Reads floor plan pictures from the replica. A picture is too large for one entry, so it is stored
-// in parts, which are replicated separately.
+// Reads floor plan pictures from the replica. Each picture occupies one numbered slot. It is too
+// large for one entry, so it is stored in parts, which are replicated separately.
 
 import { concatBytes, fromBase64url } from "#base/bytes/bytes";
 import type { Replica } from "#mesh/protocol/replica/replica";
@@ -19,6 +19,10 @@ export function pictureBytes(replica: Replica, { slot }: PlanPicture): Uint8Arra
   return concatBytes(partsIn(replica, slot).flatMap((part = "") => fromBase64url(part) ?? []));
 }
 
+/**
+ * Returns the parts of the picture in a slot, as base64url. A part that hasn't arrived is
+ * undefined.
+ */
 function partsIn(replica: Replica, slot: number): readonly (string | undefined)[] {
   const { id, parts = 0 } = pictureTable.get(replica, slot) ?? {};
   return Array.from({ length: parts }, (_, at) => {

@@ -17,6 +17,7 @@ export function currentRoomValue(room: RoomView, kind: Kind): number | undefined
   const reading = room.readings.find((candidate) => candidate.kind === kind);
   const value = reading && currentValue(reading);
 
-  // The count of a room covers all of its doors.
+  // A "count" reading comes from the people counter at one door, while `room.count` covers all
+  // doors.
   return kind === "count" && value !== undefined ? (room.count ?? value) : value;
 }

@@ -1,7 +1,8 @@
-// The size limits for floor plan pictures, which are stored in parts. Every Pi holds all pictures,
-// and a single Pi may have written all of them, which comes to about 800 kB.
+// The size limits for floor plan pictures. A picture is too large for one replicated value, so it
+// is stored in parts. The limits are low because every Pi holds all pictures, which can add up to
+// about 800 kB in base64.
 
-/** After base64 encoding, a part has to fit into one value of an LWW map. */
+/** In base64, this becomes 4,000 bytes, which fits into the 4 KiB of a replicated value. */
 export const PART_BYTES_MAX = 3_000;
 export const PARTS_MAX = 16;
 export const PICTURES_MAX = 12;

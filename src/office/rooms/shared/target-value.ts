@@ -32,6 +32,7 @@ export function parseTarget(
       : ok(Number(wanted));
   }
 
+  // For a kind without decimals, such as CO₂, "1,000" means a thousand rather than 1.0.
   const plain = KINDS[kind].decimals === 0 ? text.replace(THOUSANDS, "$1$2") : text;
   const [, digits, unit = ""] = NUMBER.exec(plain) ?? [];
   const given = Number(digits?.replace(",", "."));

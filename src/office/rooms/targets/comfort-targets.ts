@@ -19,7 +19,8 @@ type AllTargets = readonly AnyTargetView[];
 
 /**
  * Returns a function that turns the stored targets into those that apply now. The function caches
- * its result until the day or any other input changes.
+ * its result until the day or any other input changes. `choices` looks up what people have chosen
+ * on each room's thermostat.
  */
 export function comfortTargets(choices: ThermostatChoices): (stored: AllTargets) => AllTargets {
   const { replica, use } = choices.context;
@@ -54,6 +55,7 @@ export function comfortTargets(choices: ThermostatChoices): (stored: AllTargets)
   };
 
   return (stored) => {
+    // Only rooms with heating or cooling equipment have a thermostat.
     const rooms = equipmentByRoom(replica);
     if (rooms.size === 0) return stored;
 
@@ -63,12 +65,15 @@ export function comfortTargets(choices: ThermostatChoices): (stored: AllTargets)
     const inputs = [stored, rooms, week, day, settings, thermostatTable.rows(replica)];
     if (cached?.inputs.every((part, index) => part === inputs[index])) return cached.targets;
 
+    // The comfort temperature applies once someone has chosen a mode or a temperature for the room.
+    // `todayOf` returns a number if someone has set a target today, which takes precedence.
     const usesComfort = (room: string) =>
       (choices.hasMode(room) || hasChosenTemperature(replica, room)) &&
       typeof choices.todayOf(room) !== "number";
     const withComfort = [...rooms].filter(([room]) => usesComfort(room));
     views = new Map(withComfort.map(([room, equipment]) => [room, comfortView(room, equipment)]));
 
+    // A stored target without a value is kept. It can hold a preset, such as "eco".
     const isReplacedByComfort = ({ room, kind, value }: AnyTargetView) =>
       kind === "temperature" && value !== null && views.has(room);
     cached = {

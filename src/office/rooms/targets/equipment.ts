@@ -70,6 +70,7 @@ export function groupEquipment(
     for (const room of new Set(roomsOf(replica, device))) {
       const equipment = rooms.get(room) ?? { heating: [], cooling: [] };
       equipment[kind].push(device);
+      // `may_heat` marks an air conditioner that is also allowed to heat.
       if (device.config.may_heat) equipment.heating.push(device);
       if (room !== "") rooms.set(room, equipment);
     }
@@ -94,9 +95,11 @@ export function resolveMode(stored: unknown, equipment: Equipment): ThermostatMo
 }
 
 /**
- * Returns the devices that a room's thermostat switches directly. If the room has its own device,
- * such as a radiator valve, shared devices such as a boiler are left out. An air conditioner
- * doesn't have that effect.
+ * Takes a room's devices for one job, and returns those that its thermostat switches directly.
+ * - With a radiator valve and a shared boiler, that is only the valve.
+ * - With nothing but the boiler, it is the boiler.
+ * - With an air conditioner and the boiler, it is both, because an air conditioner never displaces
+ *   a shared device.
  */
 export function ownDevices(devices: readonly ActuatorDevice[]): readonly ActuatorDevice[] {
   const unshared = devices.filter(({ config }) => config.for_rooms === undefined);

@@ -21,14 +21,15 @@ type TargetRow = NonNullable<ReturnType<typeof targetTable.row>>;
  * target, or the name of a Pi or phone, changes.
  */
 export const targetViews = ofTables([targetTable, nodeTable, phoneTable], (replica) =>
-  targetTable.rows(replica).map(viewsIn(replica)),
+  targetTable.rows(replica).map(viewConverter(replica)),
 );
 
 /**
- * Returns a caching function that converts a row to its view. It depends on the tables of nodes and
- * phones, which provide the names of a target's Pi and author.
+ * Returns a function that converts a row to its view, and caches the view of each row (`oncePer`).
+ * Views contain the names of Pis and of phones' owners, so `ofTables` replaces the function, and
+ * with it the cache, whenever one of those two tables changes.
  */
-const viewsIn = ofTables([nodeTable, phoneTable], (replica) =>
+const viewConverter = ofTables([nodeTable, phoneTable], (replica) =>
   oncePer((row: TargetRow): AnyTargetView => {
     const { room, kind } = row.key;
     const toValue = (stored: number | null = null) =>
@@ -59,7 +60,7 @@ const viewsIn = ofTables([nodeTable, phoneTable], (replica) =>
 /** Returns the temperature target that was last set or cleared, even if it has expired. */
 export function storedTemperature(replica: Replica, room: string): AnyTargetView | undefined {
   const row = targetTable.row(replica, { room, kind: "temperature" });
-  return row && viewsIn(replica)(row);
+  return row && viewConverter(replica)(row);
 }
 
 /** Whether a room has its own comfort temperature, or has ever had a target or a preset. */

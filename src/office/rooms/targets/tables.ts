@@ -23,7 +23,8 @@ type FieldKey = { readonly room: string; readonly field: Field };
 
 /**
  * The permanent settings of a room's thermostat: its mode, its working hours, and its comfort
- * temperatures and standby offset in °C. A target for today is stored in `targetTable` instead.
+ * temperatures and standby offset in °C. Each has its own row, such as `thermostat/lab/mode`. A
+ * target for today is stored in `targetTable` instead.
  */
 export const thermostatTable = lwwMap<FieldKey, ThermostatValue>({
   name: "thermostat",
@@ -33,7 +34,9 @@ export const thermostatTable = lwwMap<FieldKey, ThermostatValue>({
   }),
   schema: ({ field }) => SCHEMAS[field],
   log: "with value",
+  // If two people edit the hours of different days at the same time, both edits are kept.
   hasFields: ({ field }) => field === "hours",
   example: { key: { room: "lab", field: "mode" }, value: "heat" },
+  // A change updates these lists on open dashboards.
   lists: ["thermostats", "rooms"],
 });

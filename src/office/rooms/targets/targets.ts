@@ -1,4 +1,5 @@
-// Provides the targets that currently apply in each room, and sets those that arrive over MQTT.
+// Provides the targets that currently apply in each room, such as its desired temperature, and sets
+// those that arrive over MQTT.
 
 import { type Kind, UNITS, unitOf } from "#base/readings/kind";
 import { err, ok, type Result } from "#base/result";
@@ -20,8 +21,14 @@ const UNDO_TOGETHER_MS = 10 * MINUTE_MS;
 
 export class Targets {
   readonly choices: ThermostatChoices;
-  /** Replaces a thermostat's target with its comfort temperature once it has ended at midnight. */
+  /**
+   * A target for a thermostat ends at midnight. This then replaces it with the thermostat's usual
+   * ("comfort") temperature.
+   */
   private readonly withComfort: ReturnType<typeof comfortTargets>;
+  /**
+   * Replaces each temporary change that has expired with the target that applies again after it.
+   */
   private readonly unexpired: ReturnType<typeof expireTargets>;
 
   constructor(
@@ -51,6 +58,8 @@ export class Targets {
    */
   set(room: string, kind: Kind, value: number | null, author: Author): Result<void, WriteRefusal> {
     let allowed = checkVisitorTarget(kind, value);
+    // A thermostat's target ends at midnight, so refuse it if this Pi's clock shows another date
+    // than the office's.
     if (allowed.ok && value !== null) allowed = this.choices.checkDate({ room, kind });
     if (!allowed.ok) return allowed;
 
@@ -59,13 +68,14 @@ export class Targets {
   }
 
   /**
-   * Returns the target that undoing a new change should restore, or null for no target. Recent
-   * changes by the same `author` are skipped, so that they are undone together.
+   * Returns the target that undoing a new change should restore, or null for no target. If the same
+   * `author` goes from 20 to 21 and then to 22 within a few minutes, undoing restores 20. Pass no
+   * author for a change that should be undone on its own.
    */
   valueForUndo(room: string, kind: Kind, author: string | undefined): number | null {
     const { mesh, replica, clock } = this.context;
-    // An earlier incarnation of this node may have set the target too, in a write that only other
-    // nodes still have.
+    // First merge any writes from this Pi's previous run that only other Pis still had, because
+    // they may include this target.
     mesh.mergeFormerIncarnation();
 
     const row = targetTable.row(replica, { room, kind });
@@ -73,6 +83,8 @@ export class Targets {
     const isRecent = clock.monotonicMs() - (heardMs ?? -Infinity) < UNDO_TOGETHER_MS;
     const isFollowUp = author !== undefined && row?.author?.name === author && isRecent;
 
+    // The comfort temperature only stands in for a missing target, so it is restored by clearing
+    // the target.
     const target = this.get(room, kind);
     const current = target?.comfort ? null : target?.value;
     const wanted = isFollowUp ? row.value.before : current;

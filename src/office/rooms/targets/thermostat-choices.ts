@@ -61,11 +61,15 @@ export class ThermostatChoices {
     const nowMs = this.time.nowMs();
     const endMs = endOfDay(officeWeek(replica).zone, setMs);
     const isTimeUnknown = nowMs < CLOCK_SET_S * SECOND_MS;
+    // The replica's clock has the latest timestamp that this Pi has seen in the office's data.
     if (isTimeUnknown) return replica.clock.latest.wallMs < endMs;
     return setMs < nowMs + DAY_MS && nowMs < endMs;
   }
 
-  /** Applies `checkClock` to a thermostat's target, which always ends at midnight. */
+  /**
+   * Applies `checkClock` if a target ends at midnight. That is only true for the temperature of a
+   * room with heating or cooling.
+   */
   checkDate({ room, kind }: { room: string; kind: Kind }): Result<void, WriteRefusal> {
     const isForToday = kind === "temperature" && equipmentByRoom(this.context.replica).has(room);
     return isForToday ? this.checkClock() : ok(undefined);
@@ -76,6 +80,8 @@ export class ThermostatChoices {
     const { replica, clock } = this.context;
     const ownMs = clock.wallMs();
     const nowMs = this.time.nowMs();
+    // `isToday` accepts times up to a day in the future, so check separately for a clock that is
+    // ahead.
     const isAhead = ownMs > endOfDay(officeWeek(replica).zone, nowMs) + CLOCK_ERROR_MS;
     const isTimeUnknown = nowMs < CLOCK_SET_S * SECOND_MS;
     const isRight = isTimeUnknown || (this.isToday(ownMs) && !isAhead);

@@ -1,5 +1,8 @@
-// A visitor's change to a target ends at midnight, whatever its kind, and even if it cleared the
-// target. The row carries the target that returns, so no Pi has to write anything at midnight.
+// If a visitor (someone who hasn't signed in) changes or clears a room's target, that ends at
+// midnight. For example, changing 21 to 23 is stored as `{ value: 23, after: 21 }`. From the next
+// day on, readers use `after`, so no Pi has to write anything at midnight.
+//
+// An `after` of null means that the room then has no target. Rows without `after` aren't affected.
 
 import type { Change } from "#base/change";
 import { oncePer } from "#base/once-per";
@@ -35,6 +38,8 @@ export function expireTargets(choices: ThermostatChoices): (stored: AllTargets) 
   const hasExpired = (target: AnyTargetView) =>
     readAfter(target) !== undefined && !choices.isToday(Date.parse(target.at));
 
+  // Builds the target that returns, once for each expired one. Only its value was kept, so its
+  // author is shown as "someone".
   const restore = oncePer((target: AnyTargetView): AllTargets => {
     const value = readAfter(target) ?? null;
     if (value === null) return [];

@@ -22,16 +22,20 @@ import { thermostatTable } from "./tables.ts";
 export function unusedModeChanges(changes: readonly Change[], replica: Replica): Change[] {
   const predicted = predictEquipment(changes, replica);
   const present = equipmentByRoom(replica);
+  // It is the very same map if the changes affect no device and no Pi.
   if (predicted === present) return [];
 
   return [...new Set([...present.keys(), ...predicted.keys()])].flatMap((room) => {
     const key = { room, field: "mode" } as const;
     const before = present.get(room);
     const after = predicted.get(room);
-    // We also delete a mode that we don't know of, because another Pi may be setting it right now.
+    // The room loses its last device. Write a deletion even if we know of no mode, because another
+    // Pi may be setting one right now.
     if (after === undefined) return thermostatTable.change(key);
 
-    // Delete the mode if the change of devices alone would turn the thermostat on or off.
+    // Delete the mode if the change of devices alone would turn the thermostat on or off. For
+    // example, a stored "heat" counts as "off" in a room that only has a cooler, but would start a
+    // new heater.
     const mode = thermostatTable.get(replica, key);
     const wasOff = before === undefined || resolveMode(mode, before) === "off";
     const isOff = resolveMode(mode, after) === "off";

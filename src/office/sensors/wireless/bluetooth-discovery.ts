@@ -41,7 +41,7 @@ export class BluetoothDiscovery implements Service, DiscoverySource {
   ) {}
 
   start(): void {
-    this.devices.every(CHECK_MS, () => void this.survey());
+    this.devices.every(CHECK_MS, () => void this.surveyIfDue());
   }
 
   stop(): void {
@@ -49,6 +49,10 @@ export class BluetoothDiscovery implements Service, DiscoverySource {
     this.scanner?.endScan();
   }
 
+  /**
+   * Returns the new sensors that this Pi has heard. The mode is "looking" while someone is
+   * searching for devices, and an active scan is then started too.
+   */
   async find(mode: "looking" | "idle"): Promise<readonly DiscoveredDevice[]> {
     const { self, clock } = this.devices.context;
     if (mode === "looking") (await this.load())?.scan("actively");
@@ -88,7 +92,7 @@ export class BluetoothDiscovery implements Service, DiscoverySource {
     return this.isStopped ? undefined : this.scanner;
   }
 
-  private async survey(): Promise<void> {
+  private async surveyIfDue(): Promise<void> {
     const { replica, self, clock } = this.devices.context;
     const sensors = [...officeDevices(replica).values()].flatMap((device) =>
       device.config.platform === "bluetooth" ? { device, ...device.config } : [],
@@ -96,17 +100,22 @@ export class BluetoothDiscovery implements Service, DiscoverySource {
     const scanner = sensors.length > 0 ? await this.load() : this.scanner;
     if (scanner === undefined || this.isStopped) return;
 
+    // Tell the scanner which senders have been added to the office, so that it never forgets them.
     scanner.adopted = new Set(sensors.map(({ mac }) => mac));
     const states = new Set<string>();
     let scanMode: "passively" | "actively" = "passively";
     for (const { device, mac, sends } of sensors) {
       const listenerCount = this.devices.signalsOf(device.id).length;
+      // At most `LISTENERS_MAX` Pis listen to a sensor, so a higher count is no reason for a
+      // survey.
       states.add(`${device.id} ${Math.min(listenerCount, LISTENERS_MAX)}`);
 
-      // Some sensors can't even be recognised without their scan response.
+      // Some sensors can't even be recognised without their scan response. So if a sensor should be
+      // sending regularly but hasn't been decoded yet, we assume that it needs one.
       const decoded = scanner.senders.get(mac)?.decoded;
       const needsResponse = decoded ? decoded.needsScanResponse : sends === "regularly";
-      // Only the first of the sensor's Pis asks for that response.
+      // Of the Pis that listen to the sensor, only the one with the highest priority asks for that
+      // response.
       if (!needsResponse || this.devices.pisOf(device)[0] !== self) continue;
       if (decoded) states.add(`${device.id} active`);
       scanMode = "actively";

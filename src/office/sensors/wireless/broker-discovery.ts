@@ -34,6 +34,10 @@ export class BrokerDiscovery {
 
   constructor(private readonly devices: Devices) {}
 
+  /**
+   * Returns the announced devices that haven't been added yet. `mode` is "looking" during a scan.
+   * Between scans, this unsubscribes from the broker and returns the last result.
+   */
   async find(
     mode: "looking" | "idle",
     isUsed: (discovered: DiscoveredDevice) => boolean,
@@ -41,7 +45,7 @@ export class BrokerDiscovery {
     const { context } = this.devices;
     const isResponsible = this.isResponsible();
     if (!isResponsible || mode === "idle") {
-      this.leave();
+      this.unsubscribe();
       if (!isResponsible) this.discoveredDevices = [];
       return this.discoveredDevices;
     }
@@ -81,10 +85,10 @@ export class BrokerDiscovery {
 
   stop(): void {
     this.isStopped = true;
-    this.leave();
+    this.unsubscribe();
   }
 
-  private leave(): void {
+  private unsubscribe(): void {
     this.discovery?.leave(this.follower);
     this.discovery = undefined;
   }
@@ -93,8 +97,10 @@ export class BrokerDiscovery {
   private isResponsible(): boolean {
     const { self, hash, replica, use } = this.devices.context;
     const { url, discovery } = use(settingsFeature).now.mqtt;
+    // An empty broker URL or discovery prefix turns discovery off.
     if (url === "" || discovery === "" || this.devices.hasLeftOffice) return false;
 
+    // Rendezvous hashing puts the Pis in an order that all of them agree on.
     const pis = rendezvous("broker", [...this.devices.workingPis()], hash).slice(0, PIS_MAX);
     const hasFailed = (pi: NodeId) =>
       discoveredTable.get(replica, pi, idOfDiscovered(pi, UNREACHED_BROKER));

@@ -5,13 +5,18 @@
 // writes the value unless it has already arrived from another Pi. If a Pi fails, the next one
 // therefore takes over without having to detect the failure first.
 //
+// Readings from the drivers enter at `take`, and leave through `writeEvent` or `writeRound`.
+// Meanwhile, `noteEntry` tracks what any Pi has published.
+//
 // This file uses these terms:
 // - A channel is one kind of reading from one sensor.
 // - An event, such as motion, is written as soon as it is this Pi's turn.
-// - Slow values, such as temperatures, are written in rounds. Several sensors share one entry.
+// - Slow values, such as temperatures, are written in rounds, every 10 seconds. Up to `SHARING_MAX`
+//   sensors share one replicated entry.
 // - A repeat writes an unchanged value again, so that it doesn't become stale.
 // - A reading's `everyMs` is the expected time until its next repeat. 0 marks it as broken.
 // - A reading is `restored` if its Pi loaded it from disk after a restart, so its age is unknown.
+// - An entry's `origin` is the Pi that wrote it, and `heardMs` is when it reached this Pi.
 
 import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
@@ -131,6 +136,7 @@ export class WirelessPublisher {
       }
       if (served.length === 0 || hasOnlyRemovals) return;
 
+      // A sensor may have been added, so look up what all Pis have already published.
       for (const pi of replica.origins()) sampleRows(pi).forEach(this.noteEntry);
     };
     updateListened();
@@ -201,12 +207,17 @@ export class WirelessPublisher {
     const known = this.newest.get(key);
     const measuredMs = heardMs - reading.ageMs;
 
-    // When an entry is rewritten, its unchanged readings arrive again along with the new ones.
+    // When an entry is rewritten, its unchanged readings arrive again along with the new ones. Such
+    // a reading has the same measurement time, and is older than when it was first written
+    // (`lateMs`).
     const isKnown =
       known?.held.entry.origin === entry.origin &&
       reading.ageMs > (reading.lateMs ?? 0) &&
       writtenAt(known.held.entry, known.reading) === writtenAt(entry, reading);
     if (isKnown || known?.held.entry === entry) return;
+
+    // Readings of a radio sensor count from any Pi. For other sensors, only the current listeners
+    // count.
     if (!isHeardByRadio(device) && !this.devices.pisOf(device).includes(entry.origin)) return;
 
     const other = known?.held.entry.origin === entry.origin ? undefined : known;
@@ -239,6 +250,8 @@ export class WirelessPublisher {
       newest && newest.held.entry.origin !== context.self && newest.measuredMs >= event.measuredMs;
     if (this.isStopped || isOvertaken) return;
 
+    // A leak state that contradicts the office's latest one has stricter rules. For example, a
+    // cached value can start a leak, but never end one.
     const hasChanged = contradictsLeakState(context, event.reading)
       ? mayChangeLeakState(event.reading)
       : differs(event.reading, newest);
@@ -310,9 +323,14 @@ export class WirelessPublisher {
     // listener can't know that value, so any remaining listener takes it over.
     const isHidden = !isListener && !isHeardByRadio(device);
     const mustTakeOver = isHidden || (pisAhead === 0 && (!isListener || offline.includes(origin)));
+
+    // A repeat is due one round before it is expected, or soon after another Pi has repeated an
+    // outdated value.
     const dueMs = Math.min(measuredMs + reading.everyMs - ROUND_MS, outdatedMs + REPEAT_AGE_MS);
     const isRepeatDue = nowMs >= dueMs + waitMs;
 
+    // Don't repeat another Pi's reading just after starting, because that Pi may still mark it as
+    // restored.
     if (this.isStarting && origin !== this.context.self) return undefined;
     if (reading.everyMs === 0 || !(isRepeatDue || mustTakeOver || newest.isOrphan))
       return undefined;
@@ -321,6 +339,8 @@ export class WirelessPublisher {
     // Only repeat a value that the driver still considers valid.
     if (!this.sensors.holds(reading, nowMs - takenAt(newest))) return undefined;
 
+    // Backdate the repeat a little, so that a change that another Pi hears right now counts as
+    // newer.
     const repeated: Reading = waiting?.reading ?? { ...reading, simulated: false, isCached: true };
     return { reading: repeated, measuredMs: Math.max(measuredMs, nowMs - REPEAT_AGE_MS) };
   }
@@ -344,7 +364,7 @@ export class WirelessPublisher {
 
     const stored = {
       ...storedReading(this.context, { ...reading, room, everyMs, ageMs }, stillMs),
-      heldMs: this.heldMs({ reading, measuredMs }) || undefined,
+      heldMs: this.timeSinceTakenMs({ reading, measuredMs }) || undefined,
     };
     if (isSlowKind(kind)) return stored;
     if (kind === "leak") return { ...stored, changedMs: stampLeakState(this.context, reading) };
@@ -357,7 +377,7 @@ export class WirelessPublisher {
   }
 
   /** Returns the time since the sensor last measured this value, whichever Pi heard it. */
-  private heldMs({ reading, measuredMs }: Measured): Millis {
+  private timeSinceTakenMs({ reading, measuredMs }: Measured): Millis {
     const heardHere = this.heard.get(keyOf(reading));
     const newest = this.newest.get(keyOf(reading));
     const times = [
@@ -412,6 +432,10 @@ export class WirelessPublisher {
     }
   }
 
+  /**
+   * Deletes this Pi's event rows that are no longer needed, unless they hold a leak sensor's latest
+   * state.
+   */
   private dropSupersededEvents(): void {
     const { context } = this;
     for (const row of sampleTable.rowsIn(context.replica.state(context.self))) {
@@ -449,7 +473,11 @@ export class WirelessPublisher {
     return restored !== 1 && (isClose || (isFresh && isLater));
   }
 
-  /** Counts the listening Pis that are ahead of this one and can be expected to write. */
+  /**
+   * Counts the listening Pis that are ahead of this one and can be expected to write. An offline Pi
+   * doesn't count. Neither does one on which the sensor is failing, unless it is failing on this Pi
+   * too.
+   */
   private countPisAhead(device: Device, offline: readonly NodeId[]): number {
     const { replica, self } = this.context;
     const pis = this.devices.pisOf(device);

@@ -13,7 +13,10 @@ import type { DiscoveryDeps } from "#firmware-bridge/mqtt/discovery";
 import { whyImpossible } from "#firmware-bridge/sensors/filters/plausibility";
 import type { TopicPreviewDocument } from "../../devices/schemas.ts";
 
-/** How long to listen after a request. A background tab only repeats its requests once a minute. */
+/**
+ * The form polls for its preview, and we keep listening for this long after each request. That is
+ * enough for a background tab, which only polls once a minute.
+ */
 const WATCH_MS = 2 * MINUTE_MS;
 const TOPICS_MAX = 8;
 const SHOWN_LENGTH_MAX = 2_000;
@@ -21,6 +24,7 @@ const SHOWN_LENGTH_MAX = 2_000;
 interface Watch {
   readonly broker: DeviceBroker;
   last?: BrokerText;
+  /** Cancels the timer that ends this watch. */
   cancelEnd?: () => void;
 }
 
@@ -30,8 +34,13 @@ export class TopicPreviews {
 
   constructor(private readonly deps: DiscoveryDeps) {}
 
+  /**
+   * Starts or keeps listening to a topic, and returns its last message with the readings in it. The
+   * preview includes a problem if the broker is unreachable, if the message can't be read, or if a
+   * value is impossible.
+   */
   async preview(topic: string, options: LineOptions): Promise<TopicPreviewDocument> {
-    const watch = this.watch(topic);
+    const watch = this.startOrExtendWatch(topic);
     const failure = await watch.broker.connect().then(() => undefined, faultOfError);
     if (failure !== undefined || watch.last === undefined) {
       return describeEmptyPreview(failure);
@@ -58,7 +67,7 @@ export class TopicPreviews {
     for (const topic of this.watches.keys()) this.end(topic);
   }
 
-  private watch(topic: string): Watch {
+  private startOrExtendWatch(topic: string): Watch {
     const watch = this.watches.get(topic) ?? this.subscribe(topic);
     watch.cancelEnd?.();
     watch.cancelEnd = this.deps.timers.set(WATCH_MS, () => this.end(topic));

@@ -36,7 +36,10 @@ interface Family {
 interface Server extends Omit<AnnouncedServer, "address"> {
   readonly family: Family;
   readonly address: string;
-  /** The encryption key of an adopted ESPHome sensor. With it, a probe finds the switches too. */
+  /**
+   * The ESPHome encryption key, if someone entered it when they added the board's sensor. With this
+   * key, a probe finds the board's switches too.
+   */
   readonly key?: string | undefined;
 }
 
@@ -81,7 +84,10 @@ const FAMILIES: readonly Family[] = [
  * web servers of the LAN answer each query, so queries are rare.
  */
 const QUERY_MS = { looking: 15 * SECOND_MS, idle: 5 * MINUTE_MS };
-/** The maximum number of probes per round, because anyone can announce any number of devices. */
+/**
+ * The maximum number of probes per call of `find`, because anyone can announce any number of
+ * devices.
+ */
 const PROBES_MAX = 32;
 
 const familyOf = ({ type, host }: AnnouncedServer) =>
@@ -99,7 +105,7 @@ export class WifiDiscovery {
   >();
   /** The addresses for `addressOf`, by the announced digits of the MAC addresses. */
   private addresses = new Map<string, string>();
-  private lookedUpMs: Millis = Number.NEGATIVE_INFINITY;
+  private addressesQueriedMs: Millis = Number.NEGATIVE_INFINITY;
 
   constructor(private readonly devices: Devices) {
     // Delay the first query, because a Pi that has just started doesn't know its neighbours yet.
@@ -107,7 +113,10 @@ export class WifiDiscovery {
   }
 
   /**
-   * Returns the sensors and switches that answer. Those in use are rarely probed. Never rejects.
+   * Returns the sensors and switches that answered their last probe. Never rejects.
+   *
+   * A server is probed every five minutes. During a requested scan, it is probed more often, unless
+   * the office already uses all of its devices (`isUsed`).
    */
   async find(
     mode: keyof typeof QUERY_MS,
@@ -149,8 +158,8 @@ export class WifiDiscovery {
     if (config.password && !config.platform.startsWith("esphome")) return undefined;
 
     const nowMs = this.devices.context.clock.monotonicMs();
-    if (nowMs - this.lookedUpMs >= QUERY_MS.looking) {
-      this.lookedUpMs = nowMs;
+    if (nowMs - this.addressesQueriedMs >= QUERY_MS.looking) {
+      this.addressesQueriedMs = nowMs;
       void this.query(() => true).then((servers) => {
         const digitsIn = (server: Server) =>
           server.family.hosts.exec(server.host)?.[1] ?? digitsOf(server.mac);
@@ -178,6 +187,10 @@ export class WifiDiscovery {
     return new Map(named);
   }
 
+  /**
+   * Sends an mDNS query on each network that `shouldAsk` accepts. Servers outside the office's
+   * networks are ignored, so a laptop in a café finds nothing.
+   */
   private async query(shouldAsk: ServerQuery["shouldAsk"]): Promise<readonly Server[]> {
     const { discovery, use } = this.devices.context;
     const { office } = use(networkFeature);
@@ -199,6 +212,7 @@ export class WifiDiscovery {
     const { self, hash } = this.devices.context;
     const working = this.devices.workingPis();
     const pis = [self, ...others.filter((pi) => working.has(pi))];
+    // All Pis compute the same ranking from the task name "plugs", so they agree on the first.
     return rendezvous("plugs", pis, hash)[0] === self;
   }
 

@@ -4,7 +4,10 @@ import type { Random } from "#base/random";
 import { mappingOf, type Values } from "#base/settings/values";
 import { newId } from "#base/text/readable-id";
 
-/** Returns what an item of `rules` or `notifications` is, such as "rule" or "webhook". */
+/**
+ * Returns a word for an item of `rules` or `notifications`. A destination has its type in `to`,
+ * such as "webhook". An item without `to` is a "rule".
+ */
 export function itemNoun(item: unknown): string {
   const { to } = mappingOf(item);
   return typeof to === "string" ? to : "rule";

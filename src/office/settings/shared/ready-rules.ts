@@ -1,5 +1,8 @@
 // The ready-made rules, in the form in which people write rules. Some are active in every office by
 // default, and the dashboard offers the rest.
+//
+// A rule either raises an alert with the message `say`, or turns on the devices of the kind
+// `switch`. `config/office-schema.ts` describes all fields.
 
 import { textsIn } from "#base/language/translate";
 
@@ -41,6 +44,7 @@ export const READY_RULES = {
     above: 25,
     for: "5min",
     hysteresis: 1,
+    // Only raise the alert while the room is occupied and isn't being cooled.
     needs: "cooling",
     say: english("ac"),
   },

@@ -15,8 +15,9 @@ import { settingWord } from "./setting-names.ts";
 export const LIMITS = ["above", "below", "above_target", "below_target"] as const;
 
 /**
- * A rule as it is written in the settings, with temperatures in °C. An empty `room` or `sensor`
- * means that the user still has to choose one.
+ * A rule as it is written in the settings, with temperatures in °C. An example is `{ kind: "co2",
+ * above: 1000, for: "5min", while: "occupied", say: "Open a window." }`. An empty `room` or
+ * `sensor` means that the user still has to choose one.
  */
 export type WrittenRule = Values & {
   readonly kind?: Kind | undefined;
@@ -85,6 +86,7 @@ function causeText(rule: WrittenRule, place: string, reader: RuleReader): string
   const duration = rule.for
     ? ` ${t("rules.for")} ${rule.for.replace(/ ?(?=[a-z])/, "\u00a0")}`
     : "";
+  // "contact-below" is the text "a door or a window is open", because an open contact reads 0.
   if (rule.window && rule.door) return t("rules.stateIs.contact-below", { place }) + duration;
   if (rule.door) return t("rules.doorIsOpen", { place }) + duration;
   if (rule.window) return t("rules.windowIsOpen", { place }) + duration;
@@ -100,7 +102,10 @@ function causeText(rule: WrittenRule, place: string, reader: RuleReader): string
   return t(checksEach ? "rules.anyValueIs" : "rules.valueIs", { kind, place, limits }) + duration;
 }
 
-/** For a kind such as motion, "above" means that its value is yes, and "below" that it is no. */
+/**
+ * Returns which state of a yes-or-no kind triggers a rule. Such readings are 1 or 0, so a rule for
+ * motion has `above: 0`, and a rule for no motion has `below: 1`.
+ */
 export function findSide(rule: WrittenRule): "above" | "below" {
   return rule.above === undefined ? "below" : "above";
 }
@@ -126,6 +131,7 @@ function describeRestrictions(rule: WrittenRule, reader: RuleReader): string[] {
   const word = (choice: string) => settingWord(choice, reader.formats);
   const { days, hours } = rule;
   const dayNames = RULE_DAYS.filter((day) => days?.includes(day)).map(word);
+  // `hours` is "working", "closed", or a period such as "08:00-18:00".
   const [from, to] = reader.formats.hours(hours ?? "").split(/[-–]/);
   const parts = [
     hours === "working" && word(hours),

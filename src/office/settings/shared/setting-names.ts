@@ -33,14 +33,18 @@ export class SettingNames {
     if (isOwnSection) return title;
 
     const [section = "", ...inner] = path.split(".");
-    // The ID of a destination or a rule is generated, so it would mean nothing to the reader.
+    // In `notifications.webhook-x7k2.url`, the middle part is a generated ID. It would mean nothing
+    // to the reader, so it isn't listed as a section.
     const hasItemId = withoutItemId(path) !== path;
     const subsections = hasItemId ? [] : inner.slice(0, -1);
     const parents = [section, ...subsections.map((name) => `${section}.${name}`)];
     return `${title} (${parents.map((parent) => this.title(parent)).join(", ")})`;
   }
 
-  /** Returns the help text, if any. A `type` of destination, such as "mqtt", may have its own. */
+  /**
+   * Returns the help text, if any. For a setting of a notification destination, pass its `type`,
+   * such as "mqtt", because that type may have its own text.
+   */
   help(path: string, type?: string): string | undefined {
     return (type && this.text("helps", `${path}_${type}`)) || this.text("helps", path);
   }

@@ -7,10 +7,11 @@ const ONE_MACHINE = /^(?:[\d.]+|\[.*\]|[^.]+|.*\.local)$/;
 const LOOPBACK = /^(?:127\.[\d.]+|\[::1\]|localhost)$/;
 
 /**
- * Returns the origin for links that people keep or open on another device. That is the office's
- * address if it has one, because any Pi answers there. Otherwise, a loopback address is replaced
- * with the Pi's address on the network. Domain names are kept, because they may lead to a proxy for
- * people outside the office.
+ * Returns the origin for links that people keep or open on another device:
+ * - An address of a single Pi is replaced with `office_url`, if there is one. That is an address
+ *   such as `http://watercooler.local`, which keeps working if this Pi fails.
+ * - Otherwise, a loopback address is replaced with the Pi's address on the network.
+ * - A domain name is kept, because it may lead to a proxy for people outside the office.
  *
  * @param origin - The origin at which the caller has reached the Pi.
  */

@@ -3,8 +3,11 @@
 import type { ActuatorKind } from "#base/readings/actuator";
 import type { Rule } from "#config/shared/rule";
 
-/** A fan without any rule follows its room's targets. The values for hysteresis are guesses. */
-const VENTILATION: readonly Rule[] = [
+/**
+ * A fan without any rule runs while CO₂ or humidity is above its room's target. The values for
+ * hysteresis are guesses.
+ */
+const DEFAULT_FAN_RULES: readonly Rule[] = [
   { kind: "co2", aboveTarget: 0, forMs: 0, hysteresis: 100 },
   { kind: "humidity", aboveTarget: 0, forMs: 0, hysteresis: 5 },
 ];
@@ -24,5 +27,5 @@ export function rulesFor(
       (wanted === actuator.name || wanted === actuator.kind) &&
       (room === undefined || room === actuator.room),
   );
-  return matching.length === 0 && actuator.kind === "ventilation" ? VENTILATION : matching;
+  return matching.length === 0 && actuator.kind === "ventilation" ? DEFAULT_FAN_RULES : matching;
 }

@@ -6,7 +6,10 @@ import type { ActuatorKind, Switched } from "#base/readings/actuator";
 import type { Kind, Unit } from "#base/readings/kind";
 import { kindName } from "#base/readings/kind-name";
 
-/** The events that an actuator can wait for, but whose time can't be predicted. */
+/**
+ * The events that an actuator can wait for, but whose time can't be predicted. Each is described
+ * under `events` in `locales/en/next-changes.json`.
+ */
 export const AWAITED_EVENTS = [
   "window-closed",
   "thermostat-turned-on",
@@ -117,7 +120,8 @@ function mainSentence(
 
   const value = format.quantity(kind, next.value);
   if (next.job !== undefined) {
-    // These sentences say "about", because the rounded temperature can equal the threshold.
+    // Heating and cooling have their own sentences, which put "about" before the value. The
+    // displayed temperature is rounded, so it can equal the threshold before anything switches.
     return t(to === "on" ? `starts-${direction}` : "stops-at-value", { subject, value });
   }
 

@@ -7,7 +7,14 @@ import { DAY_MS, type Millis } from "#base/time/time";
 import { localDate, localTime, WEEKDAYS } from "#base/time/week";
 import type { Preset, ThermostatMode } from "#config/shared/thermostat-modes";
 
-/** The reasons for a setpoint. The first one that applies counts. */
+/**
+ * The reasons for a thermostat's current target temperature (its setpoint). The first one that
+ * applies counts. The less obvious ones are:
+ * - "today": someone has chosen a temperature or a preset until midnight.
+ * - "standby": the room is empty during working hours.
+ * - "no-clock": the Pis don't know the time, and use the eco temperature.
+ * - "early": the room is being prepared before work or a booking begins.
+ */
 export const THERMOSTAT_STATES = [
   "frost",
   "off",
@@ -26,7 +33,10 @@ export type ThermostatState = (typeof THERMOSTAT_STATES)[number];
 /** The states that people see. "unknown" means that no reachable Pi knows what the devices do. */
 export const SHOWN_STATES = [...THERMOSTAT_STATES, "unknown"] as const;
 
-/** The reasons for which a room's devices don't do what its thermostat asks. */
+/**
+ * The reasons for which a room's devices don't do what its thermostat asks. "tripped" is a safety
+ * cut-out, and a "limited" heater only runs part of the time, because its room didn't warm up.
+ */
 export const THERMOSTAT_OVERRIDES = ["manual-on", "manual-off", "tripped", "limited"] as const;
 export type ThermostatOverride = (typeof THERMOSTAT_OVERRIDES)[number];
 
@@ -73,9 +83,11 @@ function chooseSentence(thermostat: Explained): SentenceName {
   if (state === "unknown") return state;
   if (override === "manual-on") return `manual-${action === "cooling" ? action : "heating"}`;
 
+  // A radiator valve has its own thermometer, so it works without the room's temperature.
   const lacksReading = temperature === null && !has_valve;
-  const isResting = state === "off" || state === "window" || lacksReading;
-  if (isResting && (action === "heating" || action === "cooling")) return `still-${action}`;
+  const shouldBeIdle = state === "off" || state === "window" || lacksReading;
+  if (shouldBeIdle && (action === "heating" || action === "cooling")) return `still-${action}`;
+  // The sentence for "off" mentions frost protection, which a room without heating doesn't have.
   if (state === "off") return modes.includes("heat") ? state : "off-cooling";
   if (state === "window") return state;
   if (lacksReading) return "no-value";

@@ -1,14 +1,17 @@
-// Works out which version is meant when a rollout is shown or cancelled.
+// Works out which version is meant when a rollout (an update of all Pis) is shown or cancelled.
 
 import type { UpdatesDocument } from "../schemas.ts";
 
 /**
- * Returns the rollout's version, or null if there is none. A stopped rollout may be for a version
- * that other Pis have failed with, but that this Pi doesn't plan to install yet.
+ * Returns the rollout's version, or null if there is none.
+ *
+ * This is normally `version`, which the answering Pi plans to install. But a failed update on
+ * another Pi may have stopped the rollout of a different version, which that Pi's `stops` field
+ * names. If no Pi failed with `version` itself, we return that other version.
  */
 export function rolloutVersion({ state, version, nodes: pis }: UpdatesDocument): string | null {
-  const failed = pis.flatMap(({ stops }) => stops?.version ?? []);
-  if (state !== "stopped" || failed.some((failedVersion) => failedVersion === version))
+  const failedVersions = pis.flatMap(({ stops }) => stops?.version ?? []);
+  if (state !== "stopped" || failedVersions.some((failedVersion) => failedVersion === version))
     return version;
-  return failed[0] ?? version;
+  return failedVersions[0] ?? version;
 }

@@ -34,6 +34,7 @@ export function packageLine(installer: InstallerDocument, code?: string): string
     // Pass the address, because a new Pi can't discover the office across subnets or VPNs.
     `sudo sh install.sh $f --peer "${host}" "$@"`,
   ];
+  // The final `sh` becomes the script's `$0`, so that an appended `--join CODE` ends up in `"$@"`.
   return withCode(`sh -ec '${steps.join("; ")}' sh`, code);
 }
 
