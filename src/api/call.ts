@@ -97,7 +97,9 @@ function parseQuery(query: URLSearchParams, entries: object): object {
   for (const key of query.keys()) {
     if (!Object.hasOwn(entries, key)) {
       const known = Object.keys(entries).join(", ");
-      const advice = known ? `Use one of these: ${known}.` : "This operation doesn't accept any.";
+      const advice = known
+        ? `Use one of these: ${known}.`
+        : "This operation doesn't accept query parameters.";
       throw new Refused(400, `The request has an unknown query parameter. ${advice}`);
     }
     if (query.getAll(key).length > 1)

@@ -161,8 +161,8 @@ test('the health check answers 503 with the status "degraded" once a write to di
 
 test("the error for an unknown room suggests similar ones, or lists the known ones", async (context) => {
   const { port } = await serve(context, { pi: await kitchenPiWithHall(context) });
-  assertProblem(await ask(port, "/v1/rooms/kitchn"), 404, /Did you mean kitchen\?/);
-  assertProblem(await ask(port, "/v1/rooms/cellar"), 404, /has these rooms: hall, kitchen/);
+  assertProblem(await ask(port, "/v1/rooms/kitchn"), 404, /Did you mean "Kitchen"\?/);
+  assertProblem(await ask(port, "/v1/rooms/cellar"), 404, /has these rooms: "Hall", "Kitchen"/);
   assertProblem(await ask(port, "/v1/rooms/%ff"), 404, /This path doesn't exist/);
   assert.equal((await ask(port, "/v1/rooms/kitch%65n")).status, 200);
 });
@@ -186,7 +186,7 @@ test("readings are filtered by room, kind and node", async (context) => {
   ]);
   assert.deepEqual(await kinds("?room=HALL"), ["co2"]);
 
-  assertProblem(await ask(port, "/v1/readings?room=halll"), 404, /Did you mean hall\?/);
+  assertProblem(await ask(port, "/v1/readings?room=halll"), 404, /Did you mean "Hall"\?/);
   assertProblem(await ask(port, "/v1/readings?kind=smell"), 400, /these kinds: temperature/);
   assertProblem(await ask(port, "/v1/readings?rom=hall"), 400, /unknown query parameter/);
   assertProblem(await ask(port, "/v1/readings?room=a&room=b"), 400, /once/);

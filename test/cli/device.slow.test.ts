@@ -62,10 +62,14 @@ test("a sensor on another Pi can be added, moved, calibrated, configured, rename
   const added = await output("devices add push --name Window --pi lab-pi --room Küche");
   const windowId = await idOf("window");
   assert.match(windowId, /^window-\w{4}$/);
-  assert.equal(added, `Saved "Window" (${windowId}) in the new room Küche, connected to lab-pi.\n`);
+  assert.equal(
+    added,
+    `Added the device "Window" (ID: ${windowId}). ` +
+      "It is in the new room Küche and is connected to lab-pi.\n",
+  );
 
   await output("devices add push --name Desk --pi lab-pi");
-  assert.match(await output("devices move desk küche"), /in Küche, /);
+  assert.match(await output("devices move desk küche"), /in Küche and /);
   await push("window", 24);
   await push("desk", 21);
   await waitForOutput(
@@ -89,7 +93,7 @@ test("a sensor on another Pi can be added, moved, calibrated, configured, rename
   const room = await hall.get<RoomDocument>("/v1/rooms/kuche");
   assert.deepEqual([room?.name, room?.readings.temperature?.value], ["Küche", 21]);
 
-  assert.match(await output("devices rename window Sill"), /"Sill" \(window-\w+\)/);
+  assert.match(await output("devices rename window Sill"), /^Renamed .* "Window" to "Sill"/);
   await output("devices remove sill");
   assert.equal((await importSettings(await output("settings export"))).code, 0, "after a removal");
   assert.doesNotMatch(await output("devices"), /window/);

@@ -128,7 +128,7 @@ test("the everyday commands work with a real node, and Ctrl-C stops it cleanly",
     assertFailed(
       await run(["rooms", "show", "la", "--node", api, ...format]),
       1,
-      /Did you mean lab\?/,
+      /Did you mean "Lab"\?/,
     );
   }
 

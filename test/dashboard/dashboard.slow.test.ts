@@ -46,7 +46,7 @@ test("the page shows rooms, nodes and connections, and loads nothing from other 
   await page.getByText("6 of 6 Pis online").waitFor();
   await waitForText(card(page, "Kitchen"), /21\.5 °C.*CO₂ 640 ppm.*Humidity 44 %/);
   await waitForText(card(page, "Boardroom"), /CO₂ 1,340 ppm.*Stuffy/);
-  await waitForText(card(page, "Library"), /no update for 7\smin/);
+  await waitForText(card(page, "Library"), /No update for 7\smin/);
   await waitForText(card(page, "Studio"), /simulated/);
   await waitForText(card(page, "Workshop"), /Humidity 52 % stale.*Too cold/);
   assert.doesNotMatch(

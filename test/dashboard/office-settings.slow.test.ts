@@ -209,7 +209,7 @@ test("an administrator edits rules and settings, undoes a change, and resolves a
   await page.getByRole("link", { name: "Presence contains an error" }).waitFor();
   await screenshot(page, "settings-mistake-elsewhere");
   await page.locator(".save").getByRole("link", { name: "Presence" }).click();
-  await page.getByText("Enter a duration between 10s").waitFor();
+  await page.getByText("Enter a duration between 10 seconds").waitFor();
 
   await field("Away after: unit").selectOption("h");
   await save();

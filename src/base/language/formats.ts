@@ -1,6 +1,7 @@
 // Formats numbers, times and dates for the reader's language and locale. The dashboard, commands,
 // chat answers and alerts all use it.
 
+import { DURATION_PATTERN } from "../time/duration.ts";
 import { HOUR_MS, MINUTE_MS, type Millis } from "../time/time.ts";
 import { LANGUAGE_CODES, LANGUAGE_TAGS, type LanguageCode } from "./languages.ts";
 
@@ -23,6 +24,18 @@ const TIME_STYLES = {
   minute: { length: 5, parts: { minute: "2-digit" } },
   second: { length: 8, parts: { minute: "2-digit", second: "2-digit" } },
 } as const;
+
+/** The names that `Intl` uses for the units of a duration. */
+const DURATION_UNITS: Readonly<Record<string, string>> = {
+  ms: "millisecond",
+  s: "second",
+  sec: "second",
+  m: "minute",
+  min: "minute",
+  h: "hour",
+  d: "day",
+  y: "year",
+};
 
 /** The cache of formatters needs a limit, because API requests can ask for any locale. */
 const CACHE_SIZE_MAX = 100;
@@ -106,6 +119,16 @@ export class Formats {
       const local = Number(hour) * HOUR_MS + Number(minute) * MINUTE_MS;
       return this.time(local, minute === "00" ? "hour" : "minute");
     });
+  }
+
+  /** Spells out a setting such as "24d" as "24 days". Any other text is returned unchanged. */
+  duration(setting: string): string {
+    const [, amount, symbol = ""] = DURATION_PATTERN.exec(setting) ?? [];
+    const unit = DURATION_UNITS[symbol];
+    if (unit === undefined) return setting;
+
+    const style = { style: "unit", unit, unitDisplay: "long" } as const;
+    return Number(amount).toLocaleString(this.wordsLocale, style);
   }
 
   /** Formats a date as "21 Dec" or "Dec 21". Without a locale, `digits` gives "2026-12-21". */

@@ -57,6 +57,7 @@ export function problemSentence(
   if (!isProblemType(type)) return text ?? type;
   if (type === "rule") return ruleSentence(figures, severity, language, reader);
 
+  const t = textsIn(language, "problems");
   const degrees = (degC: number) => reader?.degrees(degC) ?? celsius(degC);
   const formatFigure = (name: string, figure: string | number) => {
     if (reader && DATE_FIGURES.includes(name))
@@ -66,6 +67,7 @@ export function problemSentence(
       // This figure is an error message in English, and `diagnosis` has the codes to translate it.
       return diagnosisIn(language, withCodes(String(figure), diagnosis));
     }
+    if (name === "by" && figure === "root") return t("commandLineUser");
     if (name === "service") return CHAT_NAMES.get(figure) ?? figure;
     if (typeof figure === "string") return figure;
     if (name.endsWith("_c")) return degrees(figure);
@@ -78,7 +80,6 @@ export function problemSentence(
     Object.entries(figures).map(([name, figure]) => [name, formatFigure(name, figure)]),
   );
 
-  const t = textsIn(language, "problems");
   const count = figures.count ?? figures.others;
   const sentence = t(`sentences.${type}`, {
     replace: { ...replace, name: subject?.name ?? t("unnamedPi") },

@@ -76,9 +76,10 @@ export function Control(props: ControlProps) {
       );
     }
     case "choice": {
+      const unsetLabel = texts.t(path === "office.language" ? "browserLanguage" : "choose");
       const emptyLabel =
         defaultValue === undefined
-          ? texts.t("choose")
+          ? unsetLabel
           : texts.t("standard", { value: texts.word(defaultValue) });
       // Despite their type, the choices can be numbers, which must not be converted to strings.
       const words = (schema.enum ?? []).map(

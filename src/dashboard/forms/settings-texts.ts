@@ -52,6 +52,12 @@ export function settingsTexts({ settings, format }: Locale): SettingsTexts {
   // `type` is the error's code, `figures` are the values in its message, and `detail` is its
   // English text. Prefer the form's own wording, then the allowed values, then the API's message.
   const mistake = ({ type = "", figures = {}, detail }: InputMistake) => {
+    if (type === "time-range") {
+      const min = format.formats.duration(figures.min ?? "");
+      const max = format.formats.duration(figures.max ?? "");
+      return t("mistakeTexts.time-range", { min, max });
+    }
+
     const text = optionalText(t, "mistakeTexts", type, figures);
     if (text !== undefined) return text;
     if (figures.allowed !== undefined) return t("allowed", { values: figures.allowed });

@@ -3,7 +3,7 @@
 
 import type { TFunction } from "i18next";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { AN_ADMINISTRATOR, SOMEONE } from "#office/network/shared/unnamed-authors";
+import { isUnnamedAdministrator, SOMEONE } from "#office/network/shared/unnamed-authors";
 import { isIpAddress } from "#office/network/shared/visitor-address";
 import type { AnyTargetDocument, RoomDocument } from "#office/rooms/schemas";
 import { VISITOR_TARGETS } from "#office/settings/shared/visitor-targets";
@@ -130,7 +130,7 @@ export function Target({ room, target, temperature, scheduled, comfort, undo, ac
 
   const undoButton = target && undo !== undefined && !isReadOnly && edited === undefined && (
     <>
-      {target.who !== AN_ADMINISTRATOR && (
+      {!isUnnamedAdministrator(target.who) && (
         <>
           <span class="who">{whoSet(target, t)}</span>
           {" · "}
@@ -295,7 +295,7 @@ function whoSet(
   t: TFunction<"common">,
 ): string {
   if (owner !== undefined) return t("phoneOf", { owner });
-  if (who === AN_ADMINISTRATOR) return t("anAdministrator");
+  if (isUnnamedAdministrator(who)) return t("anAdministrator");
   if (who === SOMEONE) return t("someone");
   return anonymous || isIpAddress(who) ? t("visitor") : who;
 }

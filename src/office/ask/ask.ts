@@ -189,6 +189,7 @@ function answerIntent<Type extends Intent["type"]>(
 
 /** Says that the question wasn't understood, and quotes up to three unknown words. */
 function notUnderstood(_view: AskView, phrasing: Phrasing, intent: IntentOfType<"unknown">): Lines {
-  const words = phrasing.list(intent.words.slice(0, 3).map((word) => `"${word.slice(0, 40)}"`));
+  const quoted = intent.words.slice(0, 3).map((word) => `"${word.slice(0, 40)}"`);
+  const words = phrasing.list(quoted, "or");
   return [{ text: phrasing.text(words === "" ? "notUnderstood" : "notKnown", { words }) }];
 }

@@ -63,13 +63,13 @@ export class Actuators {
         .find((found) => found.length > 0) ?? [];
     if (first !== undefined && second === undefined) return ok(first);
 
-    const known = inRoom.map((view) => `${view.actuator} (${view.kind})`).join(", ");
+    const known = inRoom.map((view) => `"${view.name}" (ID: ${view.actuator})`).join(", ");
     const roomName = this.context.use(roomsFeature).nameOf(room);
     if (first !== undefined) {
       return err({
         status: 409,
         detail:
-          `More than one actuator in ${roomName} matches "${actuator}". Use one of these IDs: ` +
+          `More than one actuator in ${roomName} matches "${actuator}". Specify one by its ID: ` +
           `${known}.`,
       });
     }
@@ -77,7 +77,7 @@ export class Actuators {
     const detail =
       known === ""
         ? `${roomName} has no actuators. Add one on the Devices page.`
-        : `${roomName} has no actuator called "${actuator}". Use one of these: ${known}.`;
+        : `${roomName} has no actuator called "${actuator}". The room only has ${known}.`;
     return err({ status: 404, detail });
   }
 

@@ -88,9 +88,11 @@ export class ReportJob {
     // A finished period uses the time zone that the office had at its end.
     const { zone } = terms.before("week", OFFICE, requested?.toMs ?? Infinity);
     const period = requested && parsePeriod(requested.name, zone, nowMs);
+    if (!period) throw new Refused(400, refusal("report-period-invalid"));
+
     // Refuse older periods. Their days aren't kept, so anyone could make this Pi compute and write
     // them again and again.
-    if (!period || period.fromMs > nowMs || period.fromMs < nowMs - REPORT_DAYS * DAY_MS) {
+    if (period.fromMs > nowMs || period.fromMs < nowMs - REPORT_DAYS * DAY_MS) {
       throw new Refused(400, refusal("report-too-old", { days: REPORT_DAYS }));
     }
 

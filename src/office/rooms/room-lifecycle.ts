@@ -7,7 +7,7 @@
 
 import type { Change } from "#base/change";
 import { refusal } from "#base/problems/refusals";
-import { nameOfRoomKey, roomKey } from "#base/text/room-name";
+import { roomKey } from "#base/text/room-name";
 import { Refused } from "#feature/operation";
 import type { NodeContext } from "#mesh/node-context";
 import type { Replica } from "#mesh/protocol/replica/replica";
@@ -119,13 +119,7 @@ export function checkNameIsFree(wanted: KnownRoom, rooms: readonly KnownRoom[]):
   );
   if (holder === undefined) return;
 
-  const name = wanted.name ?? nameOfRoomKey(wanted.room);
-  const why = refusal("room-name-taken", {
-    name,
-    room: labelOf(holder),
-    key: wanted.room,
-    other: holder.room,
-  });
+  const why = refusal("room-name-taken", { room: labelOf(holder) });
   throw new Refused(409, why, [{ place: ["room", wanted.room, "name"], detail: why.text }]);
 }
 

@@ -7,7 +7,7 @@ import { wordsOf } from "#base/text/words";
 import { Refused } from "#feature/operation";
 import { findRoom, RoomFinder } from "./find-room.ts";
 import { checkNameIsUnambiguous } from "./identity/ambiguity.ts";
-import { labelOf, plainName } from "./identity/namesakes.ts";
+import { labelOf } from "./identity/namesakes.ts";
 import { parseNameAndPlace } from "./identity/new-room.ts";
 import type { Rooms } from "./office-rooms.ts";
 import { checkNameIsFree, checkNotDeleted, goneRooms, newRoomKey } from "./room-lifecycle.ts";
@@ -30,10 +30,10 @@ export function knownRoom(text: string, rooms: Pick<Rooms, "known" | "isDeleted"
   const matches = new RoomFinder(allRooms).match(wordsOf(text)).slice(0, LISTED_MAX);
   const similar = allRooms
     .filter(({ room }) => matches.includes(room))
-    .map(suggestionFor)
+    .map(quoteLabel)
     .join(" or ");
 
-  const listed = allRooms.slice(0, LISTED_MAX).map(suggestionFor);
+  const listed = allRooms.slice(0, LISTED_MAX).map(quoteLabel);
   const more = allRooms.length > LISTED_MAX ? " and more" : "";
   const known =
     listed.length === 0
@@ -44,9 +44,8 @@ export function knownRoom(text: string, rooms: Pick<Rooms, "known" | "isDeleted"
   throw new Refused(404, { ...why, text: `${why.text} ${guess}` });
 }
 
-/** Returns a room's key, which is easy to type, or its label if the name differs from the key. */
-function suggestionFor(known: KnownRoom): string {
-  return plainName(known) === known.room ? known.room : `"${labelOf(known)}"`;
+function quoteLabel(known: KnownRoom): string {
+  return `"${labelOf(known)}"`;
 }
 
 /** Works like `knownRoom`, but returns the room's view instead of its key. */

@@ -60,7 +60,7 @@ test("a chip that doesn't respond is recognised from either error text", () => {
   for (const detail of [", Remote I/O error", "ENXIO ENXIO, No such device or address"]) {
     const error = i2cError(1, 0x76, detail);
     assert.equal(error.reason, "no answer", detail);
-    assert.match(error.message, /No chip responds at 0x76 on i2c-1/);
+    assert.match(error.message, /No sensor is responding at address 0x76 on I2C bus 1/);
   }
 });
 
@@ -382,7 +382,7 @@ test("a bus that hangs stops only its own sensors", async () => {
   const transactionsBefore = bad.wire.transactions;
   await fixture.pass(30_000);
 
-  assert.match(JSON.stringify(hung.sensor.health()), /"failing".*i2c-1 bus is stuck/);
+  assert.match(JSON.stringify(hung.sensor.health()), /"failing".*I2C bus 1 is stuck/);
   assert.equal(healthy.sensor.health().state, "ok");
   assert.ok(healthy.readings.length - before >= 75, `${healthy.readings.length - before} in 30 s`);
   assert.ok(
@@ -406,7 +406,10 @@ test("a missing sensor is retried with growing pauses, and recovers", async () =
   );
 
   await fixture.pass(1_100);
-  assert.match(sentenceOfHealth(sensor.health()), /No chip responds at 0x44 on i2c-1/);
+  assert.match(
+    sentenceOfHealth(sensor.health()),
+    /No sensor is responding at address 0x44 on I2C bus 1/,
+  );
 
   await fixture.pass(16_000);
   const early = wire.transactions;
@@ -454,8 +457,8 @@ test("the time limit of five seconds includes the wait in the queue", async () =
   const first = bus.readRegister(0x20, 0, 1);
   const second = bus.readRegister(0x20, 0, 1);
   second.catch(() => {});
-  await assert.rejects(fixture.finish(first), /0x20 on i2c-1 didn't respond within 5 seconds/);
-  await assert.rejects(fixture.finish(second), /^Error: The i2c-1 bus is stuck/);
+  await assert.rejects(fixture.finish(first), /0x20 on I2C bus 1 didn't respond within 5 seconds/);
+  await assert.rejects(fixture.finish(second), /^Error: I2C bus 1 is stuck/);
   assert.ok(fixture.clock.monotonicMs() - startedMs <= OPERATION_MS_MAX + 100);
 
   wire.recover();

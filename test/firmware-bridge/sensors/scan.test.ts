@@ -263,7 +263,7 @@ test("a scan reports a bus whose data line is held low", async () => {
 
   const found = await scan();
   assert.equal(found.length, 1);
-  assert.match(found[0]?.what ?? "", /^Every address on i2c-1 responds\. Check that SDA/);
+  assert.match(found[0]?.what ?? "", /^Every address on I2C bus 1 responds\. Check that SDA/);
 });
 
 test("a chip that responds on several channels of a multiplexer is listed once", async () => {

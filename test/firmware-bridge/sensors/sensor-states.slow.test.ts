@@ -162,7 +162,7 @@ test("a repeated message is logged five times, and then summarised once an hour"
 test("a board that only sends unsupported lines is reported, with an example line", async () => {
   const formats = {
     "45.30\t21.40": /45\.30 21\.40.*No readings were found/,
-    '{"a":21.4,"b":45.3}': /No label clearly names/,
+    '{"a":21.4,"b":45.3}': /None of the labels/,
     '{"sensor":"dht","kind":"temperature","value":nan}': /nan.*has no value/,
     '{\n  "kind": "temperature",\n  "value": 21.4\n}': /as one line/,
     '{"sensor":"Noise!","kind":"sound","value":41.5}': /"sensor" is invalid/,
@@ -250,7 +250,7 @@ test("a bus whose module loads slowly does not hang", async () => {
   const { timers } = fixture;
   const slow = Object.assign(new MemoryI2cBus(), { load: () => pause(timers, 5_000) });
   const bus = new I2cQueue({ number: 1, wire: slow, timers, budget: new BlockingBudget() });
-  await assert.rejects(fixture.finish(bus.probe(0x77)), /No chip responds at 0x77/);
+  await assert.rejects(fixture.finish(bus.probe(0x77)), /No sensor is responding at address 0x77/);
 });
 
 test("the advice for a denied device matches the real cause", () => {

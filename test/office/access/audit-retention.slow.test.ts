@@ -110,8 +110,8 @@ test("wrong passwords are counted by address, with few writes even in a flood", 
   await signIn(pi, "10.0.0.8", PASSWORD, "wrong");
 
   const expected = [
-    "Someone at 10.0.0.8 entered a wrong name or password.",
-    "Someone at 10.0.0.7 entered a wrong password for Nora 4 times.",
+    "Someone at 10.0.0.8 entered the wrong name or password.",
+    "Someone at 10.0.0.7 made 4 failed attempts to sign in as Nora.",
     ...earlier,
   ];
   assert.deepEqual(await readSentences(pi), expected);
@@ -127,7 +127,7 @@ test("wrong passwords are counted by address, with few writes even in a flood", 
   await pi.office.run(10 * MINUTE_MS);
   await assertListed(pi, [
     ...expected,
-    "Someone at one or more other addresses entered a wrong password for Nora 4982 times.",
+    "Someone at one or more other addresses made 4982 failed attempts to sign in as Nora.",
   ]);
 });
 
@@ -168,7 +168,7 @@ test("events in the format of version 0.5.0 stay readable", async (context) => {
   await pi.call("GET /v1/office-file");
 
   assert.deepEqual(await readSentences(pi), [
-    "A command on lab-pi exported the office's settings.",
+    "A command-line user on lab-pi exported the office's settings.",
     "Ana set the calendar for lab.",
   ]);
 });

@@ -77,10 +77,32 @@ test("a sentence has the names, the old value and the new one", () => {
   assert.equal(sentence("device/mqtt-0x00158d", device, undefined), "Ana removed “Desk”.");
 });
 
+test("a room is named once, with the name that it had at the time", () => {
+  assert.equal(
+    sentence("room/lab", { name: "Lab" }, { name: "Studio", floor: "2" }),
+    "Ana renamed the room “Lab” to “Studio” and moved it to floor “2”.",
+  );
+  assert.equal(
+    sentence("room/lab", { name: "Lab" }, { name: "Lab", floor: "2", bookable: false }),
+    "Ana moved Lab to floor “2” and marked it as not bookable.",
+  );
+});
+
+test("the old value is left out if it equals the new value", () => {
+  assert.equal(
+    sentence("thermostat/lab/mode", "cool", "cool"),
+    "Ana switched the thermostat in Laboratory to “Cool”.",
+  );
+  assert.equal(
+    sentence("thermostat/lab/comfort", 21, 21),
+    "Ana set the comfort temperature in Laboratory to 21 °C.",
+  );
+});
+
 test("the old and new text of a changed rule are given in separate sentences", () => {
   assert.equal(
     sentence("setting/rules.stuffy", { value: "Say “Air”" }, { value: "Say “Open up.”" }),
-    "Ana changed the rule “Stuffy” to: Say “Open up.” It used to be: Say “Air”.",
+    "Ana changed a rule to: Say “Open up.” It used to be: Say “Air”.",
   );
 });
 
@@ -111,7 +133,7 @@ test("a change from the command line names the Pi on which the command ran", () 
   const change = { key: "room/lab", before: null, value: { name: "Lab" }, deleted: false };
 
   assert.deepEqual(changeSentences([{ ...author, ...change }], READER), [
-    "A command on lab-pi added the room Lab.",
+    "A command-line user on lab-pi added the room Lab.",
   ]);
 });
 
@@ -139,7 +161,7 @@ test("changes are described with their old values, even if made through differen
     "Nora changed the setting “Title” from “5min” to “7min”.",
     "A visitor at 10.0.0.7 set the target temperature in Laboratory to 21 °C.",
     "Bea created the API token “Wall” with the role “View”.",
-    "A command on lab-pi changed the password for Beatriz.",
+    "A command-line user on lab-pi changed the password for Beatriz.",
     "Nora renamed the administrator Bea to Beatriz.",
     "Nora removed the administrator Beatriz.",
   ]);

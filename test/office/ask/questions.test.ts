@@ -90,11 +90,11 @@ const QUESTIONS: Readonly<Record<Intent["type"], readonly Row[]>> = {
   unknown: [
     ["temp in the basement", en("notKnown", { words: '"basement"' })],
     ["is there milk in the kitchen", /"milk"/],
-    ["who framed roger rabbit", /"framed", "roger" and "rabbit"/],
+    ["who framed roger rabbit", /"framed", "roger" or "rabbit"/],
     ["kitchen temp in kelvin", /"kelvin"/],
     ["was it warmer yesterday", en("notUnderstood")],
     ["temperatura na lua", pt("notKnown", { words: '"lua"' })],
-    ["quem descobriu o brasil", /"descobriu" e "brasil"/],
+    ["quem descobriu o brasil", /"descobriu" ou "brasil"/],
     ["que tempo faz lá fora", /"tempo"/],
     ["há leite na cozinha", /"leite"/],
     ["está mais quente do que ontem", pt("notUnderstood")],

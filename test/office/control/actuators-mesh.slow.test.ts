@@ -148,7 +148,7 @@ test("nobody can switch an actuator on for longer than its maximum run time", as
   });
   await assert.rejects(desk.switch("lab", "fan", { state: "on" }), {
     status: 404,
-    message: 'Lab has no actuator called "fan". Use one of these: heater (heating).',
+    message: 'Lab has no actuator called "fan". The room only has "heater" (ID: heater).',
   });
   assert.equal(heater.changes.length, 0);
 });

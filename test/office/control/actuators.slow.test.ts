@@ -86,7 +86,7 @@ test("people see on every node why a heater is on, and switch it only with permi
   assertFailed(
     await cli("actuators", "switch", "lab", "lamp", "on"),
     1,
-    /Lab has no actuator called "lamp"\. Use one of these: heater/,
+    /Lab has no actuator called "lamp"\. The room only has "heater" \(ID: heater\)/,
   );
 
   assert.equal((await cli("actuators", "confirm", "lab", "heater")).code, 0);

@@ -80,7 +80,7 @@ test("history is available as JSON and CSV, and invalid requests are refused", a
 
   const unknown = await get("room=attic&kind=temperature");
   assert.equal(unknown.status, 404);
-  assert.match(String(unknown.json().detail), /has these rooms: kitchen/);
+  assert.match(String(unknown.json().detail), /has these rooms: "Kitchen"/);
 
   // A room without readings of this kind has an empty chart. This is not an error.
   pi.measure(18, { room: "attic", sensor: "attic" });

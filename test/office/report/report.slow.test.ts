@@ -328,6 +328,7 @@ test("a visitor gets the progress and then the report, and invalid queries are r
 
   await assert.rejects(ask("period=2026-W03"), /that started within/);
   await assert.rejects(office.wait(ask("period=2024-12")), /last 400 days/);
+  await assert.rejects(ask("period=soon"), /such as 2026-W47/);
   await assert.rejects(ask("floor=7"), /no rooms on this floor/);
 });
 

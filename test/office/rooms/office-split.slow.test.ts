@@ -108,11 +108,11 @@ test("after a network partition, both sides agree on targets, people and door co
   assert.equal(counted(second), 2);
   assert.match(
     ask(second, "target lab")?.answer ?? "",
-    en("target", { room: "Lab", value: "24 degrees", person: "root" }),
+    en("target", { room: "Lab", value: "24 degrees", person: "an administrator" }),
   );
   assert.match(
     ask(ahead, "target lab")?.answer ?? "",
-    en("target", { room: "Lab", value: "20 degrees", person: "root" }),
+    en("target", { room: "Lab", value: "20 degrees", person: "an administrator" }),
   );
 
   second.plug("br0");

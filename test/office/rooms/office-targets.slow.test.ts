@@ -81,7 +81,7 @@ test("targets and settings are the same on all nodes, and survive a kill -9", as
 
   const rename = (room: string) => first.cli("rooms", "rename", room, "Meeting room");
   await first.cli("rooms", "set", "meeting-room", "--floor", "2");
-  assertFailed(await rename("pi-0"), 1, /already refers to the room "[^"]+"\. Choose another name/);
+  assertFailed(await rename("pi-0"), 1, /already a room called "[^"]+"\. Choose another name/);
   assert.match((await rename("meeting-room")).stdout, /^Meeting room \(floor 2\)/);
 
   // A number without a kind is a temperature.
@@ -106,7 +106,11 @@ test("targets and settings are the same on all nodes, and survive a kill -9", as
     1,
     /A target of 900 °C is out of range\. Use a value from 5 to 35 °C/,
   );
-  assertFailed(await cli(first, "Meeting", "temperature", "20"), 1, /Did you mean meeting-room\?/);
+  assertFailed(
+    await cli(first, "Meeting", "temperature", "20"),
+    1,
+    /Did you mean "Meeting room"\?/,
+  );
 
   assert.equal(await first.write("PUT", PATH, { value: true }), 400);
   assert.equal(await first.write("PUT", PATH, { value: 20, by: "me" }), 400);

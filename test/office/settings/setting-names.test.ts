@@ -8,7 +8,7 @@ const names = new SettingNames(new Formats("en"), "F");
 test("a setting's title uses the reader's temperature unit", () => {
   assert.equal(
     names.fullTitle("thermostat.early_start"),
-    "“Early start per 1.8\u00a0°F” (Thermostats)",
+    "“Time to heat or cool by 1.8\u00a0°F” (Thermostats)",
   );
 });
 

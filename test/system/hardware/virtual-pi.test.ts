@@ -432,7 +432,11 @@ test("sensors and actuators work on a virtual Pi", { skip }, async (t) => {
     async (part) => {
       await header.unplug();
       part.after(() => header.plug());
-      await waitForState("climate", "failing", /No chip responds at 0x76 on i2c-1/);
+      await waitForState(
+        "climate",
+        "failing",
+        /No sensor is responding at address 0x76 on I2C bus 1/,
+      );
 
       await header.measure({ ...EXAMPLE, temperature: EXAMPLE.temperature + 16_000 });
       await header.plug();

@@ -66,7 +66,7 @@ test("the dashboard, alerts and report stay accurate through an eventful week", 
     await time.skipTo("Mon 11:30");
     await time.pass(ALERT_MINUTES);
     nora.isTold(alertMessage("thermometer (Kitchen)", LOOSE));
-    await nora.reads(hall, "#/room/kitchen", "no update for", "Not working", onPage(LOOSE));
+    await nora.reads(hall, "#/room/kitchen", "No update for", "Not working", onPage(LOOSE));
 
     await time.skipTo("Mon 16:30");
     building.faults.delete(kitchen);
@@ -80,7 +80,7 @@ test("the dashboard, alerts and report stay accurate through an eventful week", 
     await time.skipTo("Tue 12:00");
     await time.pass(ALERT_MINUTES);
     nora.isTold(alertMessage("thermometer (Hall)", STUCK));
-    await nora.reads(hall, "", "No data from Hall", /18\.5 °C no update for/);
+    await nora.reads(hall, "", "No data from Hall", /18\.5 °C No update for/);
   });
 
   await week.test("Tuesday: a battery in the studio runs low, and then flat", async () => {

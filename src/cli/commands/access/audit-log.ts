@@ -27,9 +27,11 @@ async function auditLog(cli: Cli, filters: Filters): Promise<void> {
   if (cli.json) return cli.printJson(events);
 
   const sentences = await describeEvents(cli, events);
-  const lines = events.flatMap(({ time, node_name }, index) =>
-    sentences[index] ? `${localTime(time)}  ${sentences[index]} (via ${node_name})\n` : [],
-  );
+  const lines = events.flatMap(({ time, kind, node_name }, index) => {
+    // The sentence about a command-line user already names the Pi.
+    const via = kind === "root" ? "" : ` (via ${node_name})`;
+    return sentences[index] ? `${localTime(time)}  ${sentences[index]}${via}\n` : [];
+  });
   cli.stdout(lines.reverse().join("") || explainEmpty(filters, "The audit log is empty.\n"));
 }
 
@@ -60,7 +62,7 @@ async function describeEvents(cli: Cli, events: readonly AuditEventDocument[]) {
 
       const kind = kindOfSetting(key);
       if (kind && typeof value === "number") return quantity(value, unitOf(kind), degrees);
-      return valueText(value);
+      return formats.duration(valueText(value));
     },
   });
 }

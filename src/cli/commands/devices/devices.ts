@@ -229,9 +229,17 @@ async function save(
   const { id, settings, warning } = saved;
   const title = (await roomNames(cli))(saved.room);
   const place = roomsBeforeSave.has(saved.room) ? title : `the new room ${title}`;
-  const text = `Saved "${name}" (${id}) in ${place}, connected to ${piName(pis, saved.node)}.\n`;
-  cli.report({ id, settings, warning }, text);
+  const location = `It is in ${place} and is connected to ${piName(pis, saved.node)}.`;
+  const change = describeSave(id, String(name), before.stored);
+  cli.report({ id, settings, warning }, `${change} ${location}\n`);
   if (warning !== undefined) cli.stderr(`warning: ${warning}\n`);
+}
+
+/** Says whether a device was added, renamed or changed. `stored` holds its previous settings. */
+function describeSave(id: string, name: string, stored: Values | undefined): string {
+  if (stored === undefined) return `Added the device "${name}" (ID: ${id}).`;
+  if (stored.name !== name) return `Renamed the device "${stored.name}" to "${name}".`;
+  return `Updated the device "${name}".`;
 }
 
 /** Throws an ExitError with all mistakes at once, before anybody has to type a password. */

@@ -234,9 +234,9 @@ function describeActuator(document: ActuatorDocument, degrees: Degrees, title: s
   return `${lines.join("\n")}\n`;
 }
 
-/** Returns a state such as "on" or "unconfirmed (desired: on, last sent: on)". */
+/** Returns a state such as "on" or "unconfirmed (should be on)". */
 export function stateText(
-  { state, desired, sent, setpoint, unit_mode }: ActuatorDocument,
+  { state, desired, setpoint, unit_mode }: ActuatorDocument,
   degrees: Degrees,
 ): string {
   // An air conditioner reports its mode, and perhaps a setpoint.
@@ -251,7 +251,7 @@ export function stateText(
     return `${state} (set to ${quantity(setpoint, "degC", degrees)})`;
   }
   if (desired === null || desired === state) return state ?? "unknown";
-  return `${state ?? "unconfirmed"} (desired: ${desired}, last sent: ${sent ?? "nothing"})`;
+  return `${state ?? "unconfirmed"} (should be ${desired})`;
 }
 
 function stateCell(actuator: ActuatorDocument, degrees: Degrees): Cell {

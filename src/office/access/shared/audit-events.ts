@@ -243,30 +243,31 @@ function hoursText(hours: unknown, words: Wording): string {
 }
 
 function room({ id, deleted, before, newFields, oldFields }: ParsedChange, words: Wording) {
-  const room = words.reader.room(id);
   // Deleting the row only resets the room's settings. A deleted room has a row with a `deleted`
   // field.
-  if (deleted) return words.say("room-reset", { room });
+  if (deleted) return words.say("room-reset", { room: words.reader.room(id) });
 
   const from = textOf(oldFields.name) ?? nameOfRoomKey(id);
   const to = textOf(newFields.name) ?? nameOfRoomKey(id);
   if (newFields.deleted) return words.say("room-deleted", { room: newFields.name ? to : from });
 
-  const phrases = [
-    ...placeChanges(room, oldFields, newFields, words),
-    ...bookableChanges(room, oldFields, newFields, words),
-    ...comfortChanges(room, oldFields, newFields, words),
-  ];
-  if (before && from !== to) phrases.unshift(words.say("room-renamed", { from, to }));
-
   const existed = before && !oldFields.deleted;
-  if (existed && phrases.length > 0) return phrases;
+  const hadNoRow = before === null || oldFields.deleted;
+  const phrases = hadNoRow ? [words.say("room-set-up", { room: to })] : [];
+  if (existed && from !== to) phrases.push(words.say("room-renamed", { from, to }));
+
+  // The first phrase uses the name that the room had at the time, and later phrases say "it".
+  for (const describe of [placeChanges, bookableChanges]) {
+    const room = phrases.length === 0 ? to : words.say("same-room");
+    phrases.push(...describe(room, oldFields, newFields, words));
+  }
+  phrases.push(...comfortChanges(to, oldFields, newFields, words));
 
   // A first row doesn't prove that a room is new: one that only had sensors gets its row when it is
   // renamed or moved. So only say "added" if nothing else was set, and the name matches the key.
-  const hadNoRow = before === null || oldFields.deleted;
-  const isNew = hadNoRow && phrases.length === 0 && roomKey(to) === id;
-  return [words.say(isNew ? "room-added" : "room-saved", { room: to }), ...phrases];
+  const isNew = hadNoRow && phrases.length === 1 && roomKey(to) === id;
+  if (isNew) return words.say("room-added", { room: to });
+  return phrases.length > 0 ? phrases : words.say("room-saved", { room: to });
 }
 
 /** Describes a change of a room's floor, its building, or both. */
@@ -419,16 +420,15 @@ function setting(
   }
 
   const isRemoved = deleted || newFields.value === null;
-  // A generated ID would tell the reader nothing.
-  if (GENERATED_RULE_ID.test(id)) {
+  // A rule's text tells the reader more than its ID, and a generated ID tells them nothing.
+  const ruleText = isRemoved ? from : to;
+  if (ruleText !== undefined || GENERATED_RULE_ID.test(id)) {
     if (isRemoved) return words.say("unnamed-rule-removed", { from });
     return words.say(before === null ? "unnamed-rule-added" : "unnamed-rule", { from, to });
   }
 
-  // A rule's ID is turned into words in the same way as a room's key.
-  const name = nameOfRoomKey(id);
-  if (isRemoved) return words.say("rule-removed", { name });
-  return words.say(before === null ? "rule-added" : "rule", { name, from, to });
+  if (isRemoved) return words.say("rule-removed", { name: id });
+  return words.say(before === null ? "rule-added" : "rule", { name: id });
 }
 
 /** An exclusion marks the readings of a device during some period as wrong. */

@@ -38,11 +38,12 @@ export class Wording {
 
   /**
    * Translates a phrase and fills in its figures. It prefers a more detailed variant of the phrase,
-   * such as "mode_from" instead of "mode" if the figure `from` is known.
+   * such as "mode_from" instead of "mode" if the figure `from` is known and differs from `to`.
    */
   say(name: AuditEventName, figures: Figures = {}, fallback = name): string {
-    const known = Object.keys(figures).filter((figure) => figures[figure]);
-    const variants = figures.from && figures.to ? ["from_to", ...known] : known;
+    const from = figures.from === figures.to ? undefined : figures.from;
+    const known = Object.keys(figures).filter((key) => (key === "from" ? from : figures[key]));
+    const variants = from && figures.to ? ["from_to", ...known] : known;
     const keys = variants.map((variant) => `${name}_${variant}` as AuditEventName);
     return textsIn(this.reader.language, "audit-events")([...keys, name, fallback], {
       replace: figures,
@@ -102,6 +103,9 @@ export class Wording {
       if (typeof value !== "number") return undefined;
       return `${formats.number(value, 2)} ${ending}`.trim();
     };
-    return { from: text(from, typeof to === "number" ? "" : unit), to: text(to, unit) };
+
+    // Equal values get identical texts, so that `say` can tell that nothing changed.
+    const fromUnit = typeof to === "number" && from !== to ? "" : unit;
+    return { from: text(from, fromUnit), to: text(to, unit) };
   }
 }
