@@ -162,7 +162,7 @@ test("two rooms may share a name only in different places", async (context) => {
 });
 
 test("every operation that takes a room refuses an ambiguous name", async (context) => {
-  const { home } = await twoKitchens(context);
+  const { office, home } = await twoKitchens(context);
   await home.call("PUT /v1/devices/desk", { platform: "push", name: "Desk" });
   const room = "Kitchen";
   const bodies: Record<string, object> = {
@@ -194,7 +194,7 @@ test("every operation that takes a room refuses an ambiguous name", async (conte
 
   assert.ok(requests.length > 30, `only ${requests.length} requests`);
   for (const [request, body] of requests) {
-    await assert.rejects(home.call(request, body), AMBIGUOUS, request);
+    await assert.rejects(office.wait(home.call(request, body)), AMBIGUOUS, request);
   }
 });
 
