@@ -77,7 +77,7 @@ async function cloneNoticed(office: ClonedOffice): Promise<readonly [NodeProcess
   const id = await selfOf(original);
   for (const node of witnesses) {
     const [shared] = faultsOf(await cloneAlarm(node), "identity-shared");
-    assert.deepEqual(shared?.figures, { pi: "original" });
+    assert.deepEqual(shared?.figures, { node_name: "original" });
     assert.match(node.log, new RegExp(`^error two Pis have the same identity.* node=${id}`, "m"));
   }
   const gaveWay = /^error this Pi has stopped writing, because another Pi is using its identity/m;
