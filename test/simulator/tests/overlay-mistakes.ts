@@ -17,7 +17,7 @@ export const OVERLAY_MISTAKES: readonly NamedMistake[] = [
   {
     name: "an urgent request evicts a neighbour of the node's own choice",
     file: "protocol/overlay/views.ts",
-    from: "return pick(this.random, free.length > 0 ? free : all)?.[0];",
+    from: "return pick(this.random, unprotected.length > 0 ? unprotected : all)?.[0];",
     to: "return pick(this.random, all)?.[0];",
   },
   {
@@ -226,6 +226,7 @@ export const OVERLAY_MISTAKES: readonly NamedMistake[] = [
     file: "protocol/overlay/plumtree.ts",
     from: `    this.makeEager(from);
     this.lazyPushes.onTreeChange(nowMs);
+    // \`makeEager\` ignores a node that is no longer a neighbour.
     if (!this.eager.has(from)) return;`,
     to: "",
   },
@@ -282,8 +283,8 @@ export const OVERLAY_MISTAKES: readonly NamedMistake[] = [
   {
     name: "an exchange goes only one way",
     file: "protocol/overlay/anti-entropy.ts",
-    from: 'return this.request(peer, "both-ways", nowMs);',
-    to: 'return this.request(peer, "one-way", nowMs);',
+    from: 'return this.queueRequest(peer, "both-ways", nowMs);',
+    to: 'return this.queueRequest(peer, "one-way", nowMs);',
   },
   {
     name: "a request that had to wait is forgotten",

@@ -14,7 +14,7 @@ export interface Mistake {
 }
 
 /** The text of the mistake's file with the mistake in it. Throws if the file has changed. */
-function sourceWith({ file, from, to }: Mistake): string {
+export function sourceWith({ file, from, to }: Mistake): string {
   const text = readFileSync(inRepository(file), "utf8");
   assert.equal(text.split(from).length, 2, `${file} no longer has this text once:\n${from}`);
   return text.replace(from, () => to);
