@@ -138,7 +138,7 @@ function statusOf(entity: ClimateEntity, jobs: readonly ClimateJob[]): ValveStat
     setpoint: reportedSetpoint(entity.setpoints[job ?? "cooling"]),
     isHeating: isDoing(entity, "heating"),
     unit: { modeName: entity.mode, job, jobs, isCooling: isDoing(entity, "cooling") },
-    nearest: (degC) => nearestSetpoint(entity.scale, degC),
+    nearestSetpoint: (degC) => nearestSetpoint(entity.scale, degC),
   };
 }
 

@@ -115,7 +115,7 @@ export interface ValveStatus extends Pick<ActuatorStatus, "setpoint" | "battery"
   readonly isHeating: boolean | undefined;
   readonly unit?: UnitStatus;
   /** Returns the setpoint closest to `degC` that the device's range and step size allow. */
-  nearest(degC: number): number;
+  nearestSetpoint(degC: number): number;
 }
 
 /** Controls a valve or air conditioner. Errors are reported as for an `ActuatorDriver`. */
@@ -123,8 +123,8 @@ export interface ValveDriver {
   /** Returns the device's last report, without waking the device. */
   read(): Promise<ValveStatus>;
   /**
-   * Sends a setpoint in °C, which must come from `nearest`. It also sets the mode, if the right
-   * mode is known. Only `read` confirms the effect. An air conditioner cools by default, and
+   * Sends a setpoint in °C, which must come from `nearestSetpoint`. It also sets the mode, if the
+   * right mode is known. Only `read` confirms the effect. An air conditioner cools by default, and
    * rejects a job that isn't in its `jobs`.
    */
   set(degC: number, job?: ClimateJob): Promise<void>;

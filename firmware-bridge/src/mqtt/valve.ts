@@ -67,7 +67,7 @@ export class MqttValve implements ValveDriver {
       temperature,
       isHeating: action?.startsWith("heat") ?? (mode !== "off" && isBelowSetpoint),
       battery: device?.firstValue("battery"),
-      nearest: (wanted) => nearestSetpoint(channel, wanted),
+      nearestSetpoint: (wanted) => nearestSetpoint(channel, wanted),
     };
   }
 

@@ -42,8 +42,9 @@ const ABSENCE_MS = 5 * MINUTE_MS;
 /** A short activity cycle on top of the daily one, so that there is activity at night too. */
 const SHORT_CYCLE_MS = 20 * MINUTE_MS;
 const NIGHT_ACTIVITY_MAX = 0.35;
-/** The longest step of the simulation, and the number of steps in one call. */
-const STEP_MS_MAX = 30 * SECOND_MS;
+const BASE_ACTIVITY = 0.02;
+/** Steps are at most this long, unless one call would then need more than `STEPS_COUNT_MAX`. */
+const PREFERRED_STEP_MS = 30 * SECOND_MS;
 const STEPS_COUNT_MAX = 240;
 
 interface RoomTraits {
@@ -170,7 +171,7 @@ export class SimulatedOffice {
 
   /** Simulates `spanMs` of time. `hour` is local (0 to 24), and `elapsedMs` is monotonic time. */
   advance(spanMs: Millis, hour: number, elapsedMs: Millis): void {
-    const count = Math.min(STEPS_COUNT_MAX, Math.ceil(spanMs / STEP_MS_MAX));
+    const count = Math.min(STEPS_COUNT_MAX, Math.ceil(spanMs / PREFERRED_STEP_MS));
     for (let step = 0; step < count; step++) this.step(spanMs / count, hour, elapsedMs);
   }
 
@@ -192,12 +193,13 @@ export class SimulatedOffice {
     this.room.advance(spanMs, this.people);
   }
 
-  /** How busy the room is, from 0 to 1. */
+  /** How busy the room is, from `BASE_ACTIVITY` to `1 + BASE_ACTIVITY`. */
   private activity(hour: number, elapsedMs: Millis): number {
     const turn = elapsedMs / SHORT_CYCLE_MS + this.phase;
     const shortCycle = (1 + Math.sin(turn * 2 * Math.PI)) / 2;
     const dailyCycle = officeHours(hour);
-    return Math.max(NIGHT_ACTIVITY_MAX * shortCycle, dailyCycle * (0.4 + 0.6 * shortCycle)) + 0.02;
+    const cyclic = Math.max(NIGHT_ACTIVITY_MAX * shortCycle, dailyCycle * (0.4 + 0.6 * shortCycle));
+    return cyclic + BASE_ACTIVITY;
   }
 }
 

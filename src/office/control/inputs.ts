@@ -16,13 +16,14 @@ import type { RoomFacts } from "./rules.ts";
 import { needsTime, type RuleTime, standingSchema, timeSchema } from "./rules.ts";
 
 const state = v.picklist(["on", "off"]);
-const kind = v.picklist(KIND_NAMES);
+const readingKind = v.picklist(KIND_NAMES);
+const climateJob = v.picklist(["heating", "cooling"]);
 const value = v.union([finite, v.boolean()]);
 const dayPart = v.strictObject({ fromMinute: finite, toMinute: finite });
 
 /** The part of a `Rule` that says when it applies. */
 export const conditionSchema = v.strictObject({
-  kind: v.exactOptional(kind),
+  kind: v.exactOptional(readingKind),
   above: v.exactOptional(finite),
   below: v.exactOptional(finite),
   aboveTarget: v.exactOptional(finite),
@@ -37,13 +38,14 @@ export type Condition = v.InferOutput<typeof conditionSchema>;
 
 /** An actuator's rules and safety limits. Neither rules nor people can exceed the limits. */
 export const policySchema = v.strictObject({
+  /** The state to fall back to, for example when a reading is missing or stale. */
   safe: state,
   maxRunTimeMs: finite,
   minRunTimeMs: finite,
   minOffTimeMs: finite,
   rules: list(conditionSchema),
   /** Only set for heaters and coolers, which have no rules. Shared devices have no `thermostat`. */
-  kind: v.optional(v.picklist(["heating", "cooling"])),
+  kind: v.optional(climateJob),
   thermostat: v.optional(thermostatPolicySchema),
   /** The device receives a setpoint and regulates itself, so it has no safety limits. */
   isValve: v.optional(v.literal(true)),
@@ -67,7 +69,7 @@ export const policySchema = v.strictObject({
 export type ActuatorPolicy = v.InferOutput<typeof policySchema>;
 
 const readingSchema = v.strictObject({
-  kind,
+  kind: readingKind,
   value,
   ageMs: finite,
   stale: v.boolean(),
@@ -76,10 +78,19 @@ const readingSchema = v.strictObject({
   doubt: v.optional(v.literal("simulated")),
 });
 
-/** Everything that a decision depends on. */
+/** The combined state of a room's coolers as seen by a heater, or the other way round. */
+const oppositeDevicesSchema = v.strictObject({
+  claim: finite,
+  /** One of the devices is on, or might be. */
+  mayRun: v.boolean(),
+  /** One of the devices is out of reach, and is assumed to be running with the highest claim. */
+  isUnknown: v.boolean(),
+});
+
+/** The current situation of an actuator and its room, to which `decide` applies the policy. */
 export const factsSchema = v.strictObject({
   readings: list(readingSchema),
-  targets: list(v.strictObject({ kind, value })),
+  targets: list(v.strictObject({ kind: readingKind, value })),
   occupancy: v.optional(v.strictObject({ state: v.exactOptional(v.picklist(["taken", "empty"])) })),
   /** The local time. It is undefined if the clock has never been set. */
   time: v.optional(timeSchema),
@@ -87,9 +98,9 @@ export const factsSchema = v.strictObject({
   /** How long the actuator has been in its current state. */
   lastedMs: finite,
   /**
-   * For each rule, how long the value had been beyond the rule's limits at the last check. For a
-   * heater or cooler, the only item is how long it has waited to change over between heating and
-   * cooling.
+   * The timers that the last decision left running. Each says how long a condition has lasted:
+   * - An actuator with rules has one per rule, for the value being beyond the rule's limits.
+   * - A heater or cooler has at most one, for its wait to change over between heating and cooling.
    */
   standings: list(v.nullable(standingSchema)),
   /** The manual override. If `who` is missing, someone switched the device itself. */
@@ -99,13 +110,8 @@ export const factsSchema = v.strictObject({
   thermostat: v.optional(thermostatFactsSchema),
   /** For a shared device, the room with the highest claim, if any claim is known. */
   demand: v.optional(v.strictObject({ room: v.pipe(v.string(), v.check(isName)), claim: finite })),
-  /**
-   * In a room with both heating and cooling, the combined state of the devices that do the other
-   * job. `mayRun` means that one of them is on, or might be.
-   */
-  opposite: v.optional(
-    v.strictObject({ claim: finite, mayRun: v.boolean(), isUnknown: v.boolean() }),
-  ),
+  /** Only set in a room with both heating and cooling. */
+  opposite: v.optional(oppositeDevicesSchema),
 });
 export type ControlFacts = v.InferOutput<typeof factsSchema>;
 

@@ -17,7 +17,7 @@ import { hasCapacityForDoors } from "../rooms/door-counter.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { addressOfReading } from "../rooms/identity/room-of-reading.ts";
 import { reachesRoom } from "../rooms/permissions.ts";
-import { knownOrNewRoom } from "../rooms/room-of-request.ts";
+import { findOrCreateRoom } from "../rooms/room-of-request.ts";
 import { pushBody, pushedSchema, type pushSchema, standardPush } from "../rooms/schemas.ts";
 import { sensorsFeature } from "../sensors/feature.ts";
 import type { PushedSensors } from "../sensors/pushed-sensors.ts";
@@ -74,7 +74,7 @@ export const readingOperations: readonly Operation[] = [
         // creating a room, and check again once the name has been resolved to a key.
         checkPlace(address.room);
 
-        const room = address.room && knownOrNewRoom(address.room, rooms);
+        const room = address.room && findOrCreateRoom(address.room, rooms);
         checkPlace(room);
         return { ...item, ...(room && { room }), sensor: device.id };
       });

@@ -9,19 +9,19 @@
 
 import type { Feature } from "#feature/feature";
 import { roomChange } from "./changes.ts";
-import { confirmationChanges } from "./identity/room-details.ts";
+import { changesToKeepPisInRooms } from "./identity/room-details.ts";
 import { resolveWaitingRules, withRoomKeys } from "./identity/stored-names.ts";
 import { Rooms } from "./office-rooms.ts";
 import { checkRoomChanges, roomOperations } from "./operations.ts";
 import { roomPermissions } from "./permissions.ts";
 import { findRooms } from "./place-of-request.ts";
 import { planOperations } from "./plan/operations.ts";
-import { leftRoomChanges } from "./room-lifecycle.ts";
+import { changesToKeepVacatedRooms } from "./room-lifecycle.ts";
 import * as schemas from "./schemas.ts";
 import { ROOM_TABLES, roomTable } from "./tables.ts";
 import { thermostatTable } from "./targets/tables.ts";
 import { endAtMidnight } from "./targets/until-midnight.ts";
-import { unusedModeChanges } from "./targets/unused-modes.ts";
+import { changesToDeleteUnusedModes } from "./targets/unused-modes.ts";
 
 export const roomsFeature: Feature<Rooms> = {
   tag: "Rooms and readings",
@@ -39,18 +39,26 @@ export const roomsFeature: Feature<Rooms> = {
   },
   impliedChanges: (changes, { context }) => [
     // A room continues to exist when its last device leaves it.
-    ...leftRoomChanges(changes, context.replica),
+    ...changesToKeepVacatedRooms(changes, context.replica),
     // A thermostat's mode is deleted when no device is left for it.
-    ...unusedModeChanges(changes, context.replica),
+    ...changesToDeleteUnusedModes(changes, context.replica),
     // A Pi stays in a renamed room, although its configuration file has the old name.
-    ...confirmationChanges(changes, context),
+    ...changesToKeepPisInRooms(changes, context),
   ],
-  // A room can exist without a stored row, for example because a Pi's configuration names it. Its
-  // current settings then serve as the base, so that first edits on two Pis can be merged.
-  defaultsOf(entryKey, rooms) {
-    const key = roomTable.keyOf(entryKey);
-    const known = key && rooms.known().find(({ room }) => room === key);
-    return known ? roomChange(known, {}).value : undefined;
-  },
+  defaultsOf: currentRoomSettings,
   create: (context) => context.run(new Rooms(context)),
 };
+
+/**
+ * Returns a room's settings as they would be stored, or undefined if the key isn't a known room's.
+ * A room that is only named in a Pi's configuration has no stored row yet. If people edit it on two
+ * Pis at once, both edits start from these settings, so that they can be merged.
+ */
+function currentRoomSettings(entryKey: string, rooms: Rooms): unknown {
+  const roomKey = roomTable.keyOf(entryKey);
+  if (!roomKey) return undefined;
+
+  const knownRoom = rooms.known().find(({ room }) => room === roomKey);
+  const noEdits = {};
+  return knownRoom && roomChange(knownRoom, noEdits).value;
+}

@@ -230,7 +230,7 @@ function clearingChanges(room: string, { context }: KnownRooms): Change[] {
  * Returns the changes that keep a room in existence when a device leaves it, whether the device
  * leaves on its own or together with its Pi.
  */
-export function leftRoomChanges(changes: readonly Change[], replica: Replica): Change[] {
+export function changesToKeepVacatedRooms(changes: readonly Change[], replica: Replica): Change[] {
   const written = [...deviceTable.writtenBy(changes), ...piTable.writtenBy(changes)];
   if (written.length === 0) return [];
 

@@ -1,5 +1,6 @@
-// Finds the room that an API request refers to. These functions are meant for operations, so they
-// report failures by throwing `Refused`.
+// Finds the room that an API request refers to. `findOrCreateRoom` can also save a new room, while
+// the other functions only read. All are meant for operations, so they report failures by throwing
+// `Refused`.
 
 import { refusal } from "#base/problems/refusals";
 import { isRoomName, ROOM_NAME_LENGTH_MAX } from "#base/text/room-name";
@@ -66,7 +67,7 @@ export function presentOrFormerRoom(text: string, rooms: Rooms): string {
 }
 
 /** Returns the key of an existing room, or chooses a key for a new room and saves its name. */
-export function knownOrNewRoom(text: string, rooms: Rooms): string {
+export function findOrCreateRoom(text: string, rooms: Rooms): string {
   checkNotDeleted(text, rooms);
 
   const known = rooms.known();

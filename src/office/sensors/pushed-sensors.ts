@@ -4,10 +4,13 @@
 // The script uses the office's shared address, so its readings may arrive at a Pi other than the
 // sensor's own. That Pi notes the sensor in `pushedTable`, opens it too, and publishes the readings
 // in its own row of `sampleTable`. It deletes a reading as soon as another Pi has a newer one.
+//
+// A push sensor is configured as a `Device`. Its readings are stored under sensor keys, which are
+// the device's ID, such as `desk`, or the ID and a part, such as `desk.left`.
 
 import type { Service } from "#base/service";
 import { isCalled } from "#base/text/readable-id";
-import { SECOND_MS } from "#base/time/time";
+import { type Millis, SECOND_MS } from "#base/time/time";
 import type { Entry } from "#mesh/protocol/replica/entry";
 import type { HeldEntry } from "#mesh/protocol/replica/origin-state";
 import { type Device, isPushed, officeDevices, pushedPis } from "../devices/devices.ts";
@@ -33,8 +36,8 @@ export class PushedSensors implements Service {
     const { mesh, self } = this.devices.context;
     mesh.onEntries((entries) => {
       for (const entry of entries) {
-        const sensor = entry.origin === self ? undefined : sampleTable.read(entry)?.key;
-        if (sensor !== undefined) this.dropSuperseded(sensor);
+        const sensorKey = entry.origin === self ? undefined : sampleTable.read(entry)?.key;
+        if (sensorKey !== undefined) this.dropSuperseded(sensorKey);
       }
     });
     this.devices.every(SECOND_MS, () => this.tidy());
@@ -90,58 +93,65 @@ export class PushedSensors implements Service {
    * Deletes this Pi's readings for which another Pi has newer ones. Otherwise, an outdated reading
    * would be used again if that Pi went offline.
    *
-   * The other reading must be newer both by its age and by its timestamp. A network partition can
+   * The other reading must pass two comparisons, by age and by timestamp. A network partition can
    * distort the age, and a wrong clock the timestamp.
    */
-  private dropSuperseded(sensor: string): void {
+  private dropSuperseded(sensorKey: string): void {
     const { context } = this.devices;
     const { replica, self } = context;
-    const ownRow = sampleTable.row(replica, self, sensor);
-    const device = ownRow && officeDevices(replica).get(deviceOfSensor(sensor));
+    const ownRow = sampleTable.row(replica, self, sensorKey);
+    const device = ownRow && officeDevices(replica).get(deviceOfSensor(sensorKey));
     if (ownRow === undefined || device === undefined || !isPushed(device)) return;
 
-    const candidates = [device.pi, ...(pushedPis(replica).get(device.id) ?? [])];
-    const rows = candidates
+    const acceptingPis = [device.pi, ...(pushedPis(replica).get(device.id) ?? [])];
+    const otherRows = acceptingPis
       .filter((pi) => pi !== self)
-      .flatMap((pi) => sampleTable.row(replica, pi, sensor) ?? []);
+      .flatMap((pi) => sampleTable.row(replica, pi, sensorKey) ?? []);
 
     const superseded: StoredReading["kind"][] = [];
     for (const reading of readingsIn(ownRow.entry)) {
       const { kind } = reading;
-      const younger = rows.filter((row) => isYounger(row, ownRow, reading));
+      const recentRows = otherRows.filter((row) => isAsRecentByAge(row, ownRow, reading));
       // Forget the last value, so that the script's next one is published even if it is the same.
-      if (younger.length > 0) this.sensors.pushSensor(device.id)?.forget({ sensor, kind });
-      if (younger.some(({ entry }) => hasLaterTime(entry, ownRow.entry, reading)))
+      if (recentRows.length > 0)
+        this.sensors.pushSensor(device.id)?.forget({ sensor: sensorKey, kind });
+      if (recentRows.some(({ entry }) => isNewerByTimestamp(entry, ownRow.entry, reading)))
         superseded.push(kind);
     }
     if (superseded.length === 0) return;
 
-    const remaining = lastReadings(context, sensor).filter(
+    const remaining = lastReadings(context, sensorKey).filter(
       ({ kind }) => !superseded.includes(kind),
     );
-    if (remaining.length > 0) sampleTable.set(context, sensor, toSample(remaining));
-    else sampleTable.delete(context, sensor);
+    if (remaining.length > 0) sampleTable.set(context, sensorKey, toSample(remaining));
+    else sampleTable.delete(context, sensorKey);
   }
 }
 
 /**
- * Whether another Pi's reading was taken later, according to our own monotonic clock. That time is
- * when its row arrived here (`heardMs`), minus the age that it states, so a delayed row seems too
- * new. A reading from before a restart (`restored`) has no known age, and counts as the older one.
+ * Whether another Pi's reading is at least as recent as ours, judging by their ages. A reading from
+ * before a restart (`restored`) has no known age, and counts as the older one.
  */
-function isYounger(other: HeldEntry, ownRow: HeldEntry, reading: StoredReading): boolean {
+function isAsRecentByAge(other: HeldEntry, ownRow: HeldEntry, reading: StoredReading): boolean {
   const otherReading = readingsIn(other.entry).find(({ kind }) => kind === reading.kind);
   if (otherReading === undefined || otherReading.restored === 1) return false;
-  return (
-    reading.restored === 1 || other.heardMs - otherReading.ageMs >= ownRow.heardMs - reading.ageMs
-  );
+  if (reading.restored === 1) return true;
+  return takenAtMs(other, otherReading) >= takenAtMs(ownRow, reading);
 }
 
 /**
- * Whether another Pi's reading is newer by its timestamp. All Pis agree on this order, so two Pis
- * never both delete their readings.
+ * Estimates when a reading was taken, on our monotonic clock. `heardMs` is when its row arrived
+ * here, so a delayed row seems too new.
  */
-function hasLaterTime(other: Entry, ownEntry: Entry, reading: StoredReading): boolean {
+function takenAtMs(row: HeldEntry, reading: StoredReading): Millis {
+  return row.heardMs - reading.ageMs;
+}
+
+/**
+ * Whether another Pi's reading is newer by its timestamp. In a tie, the Pi with the lower ID wins.
+ * All Pis agree on this order, so two Pis never both delete their readings.
+ */
+function isNewerByTimestamp(other: Entry, ownEntry: Entry, reading: StoredReading): boolean {
   const otherReading = readingsIn(other).find(({ kind }) => kind === reading.kind);
   if (otherReading === undefined) return false;
 

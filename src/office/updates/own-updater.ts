@@ -2,9 +2,11 @@
 // a separate service that runs as root and installs packages. This file turns its status into the
 // report that the other Pis see, and decides when to ask it for an update.
 //
-// An attempt starts at the step "installing", and ends with the updater's result. If the updater
-// doesn't pick it up, it becomes "not-installed", and is due again an hour later. A release is
-// called ripe once it is old enough to be installed automatically.
+// - The updater writes the status. Its `result` describes the last update that has finished.
+// - This Pi writes the report. Its `attempt` starts at the step "installing", and ends when the
+//   updater has a new result. If the updater doesn't pick it up, it becomes "not-installed", and is
+//   due again an hour later.
+// - A release is called ripe once it is old enough to be installed automatically.
 
 import * as v from "valibot";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
@@ -41,7 +43,7 @@ const MORNING = { fromMinute: 8 * 60, toMinute: 12 * 60 };
 const FIRST_HOURS_MS = 3 * HOUR_MS;
 
 /** Maps the updater's outcomes to the steps that are reported to the office. */
-const STEPS = {
+const STEP_FOR_OUTCOME = {
   updated: "updated",
   rolled_back: "rolled-back",
   stuck: "rolled-back",
@@ -92,19 +94,21 @@ export interface UpdaterMoment {
  * in the report, which the caller stores.
  */
 export class OwnUpdater {
-  /** When this process first saw the attempt at its present step. */
-  private stepSinceMs: Millis | undefined;
+  /** When this process began or first saw the attempt, or the updater last had news of it. */
+  private lastProgressMs: Millis | undefined;
   private turnSinceMs: Millis | undefined;
 
   /** `boot` is an ID that changes whenever Watercooler starts. */
   constructor(private readonly boot: string) {}
 
   /** Returns an up-to-date report, based on the stored report and the updater's current status. */
-  report(stored: UpdaterReport | undefined, moment: UpdaterMoment): UpdaterReport {
+  report(storedReport: UpdaterReport | undefined, moment: UpdaterMoment): UpdaterReport {
     const { status, isAutomatic, nowMs, wallMs } = moment;
-    const attempt = attemptAfter(stored, status);
-    if (attempt !== stored?.attempt) this.stepSinceMs = nowMs;
-    this.stepSinceMs ??= nowMs;
+    const freshAttempt = attemptFromUpdater(storedReport, status);
+    const attempt = freshAttempt ?? storedReport?.attempt;
+    // A running update restarts the timer on every call, so it never times out as unanswered.
+    if (freshAttempt !== undefined) this.lastProgressMs = nowMs;
+    this.lastProgressMs ??= nowMs;
 
     const newest = status.has_source ? status.newest : null;
     const isSourceLost = status.has_source && status.failed_polls >= FAILED_POLLS_MIN;
@@ -115,10 +119,10 @@ export class OwnUpdater {
       needsRestart: Number(status.needs_restart),
       newest: newest?.version,
       isRipe: Number(isAutomatic && newest !== null && wallMs >= ripeWallMs(newest)),
-      attempt: attempt && applyTimeouts(attempt, nowMs - this.stepSinceMs),
-      // The updater numbers its results. We store the last number that `attemptAfter` has applied,
+      attempt: attempt && applyTimeouts(attempt, nowMs - this.lastProgressMs),
+      // The updater numbers its results. We store the last number that we have applied,
       // so that an old result can't end a new attempt. None is applied during an update.
-      resultNumber: updateInProgress(status) ? stored?.resultNumber : resultNumberOf(status),
+      resultNumber: updateInProgress(status) ? storedReport?.resultNumber : resultNumberOf(status),
       isSourceLost: isAutomatic && isSourceLost ? 1 : undefined,
     };
   }
@@ -133,7 +137,7 @@ export class OwnUpdater {
     if (turn === undefined || nowMs - (this.turnSinceMs ?? nowMs) < SETTLE_MS) return undefined;
 
     this.turnSinceMs = undefined;
-    this.stepSinceMs = nowMs;
+    this.lastProgressMs = nowMs;
     return { version: turn.version, round: turn.round, step: "installing", log: [] };
   }
 }
@@ -153,29 +157,42 @@ function resultNumberOf({ result }: UpdaterStatus): number | undefined {
   return result === null ? undefined : Math.max(0, result.number);
 }
 
-/**
- * Applies the updater's status to the stored attempt. Returns the same object if nothing is new.
- */
-function attemptAfter(stored: UpdaterReport | undefined, status: UpdaterStatus) {
-  const { result } = status;
+/** Returns the attempt that is running or has just finished, or undefined if there is none. */
+function attemptFromUpdater(
+  storedReport: UpdaterReport | undefined,
+  status: UpdaterStatus,
+): UpdateAttempt | undefined {
   const inProgress = updateInProgress(status);
-  const attempt = stored?.attempt;
+  if (inProgress !== null) {
+    const { version } = inProgress;
+    return { version, round: roundOf(version, storedReport?.attempt), step: "installing", log: [] };
+  }
 
-  // A round identifies one start of a rollout. The updater only reports the version, so take the
-  // round from the stored attempt. Any other version counts as an automatic rollout.
-  const withRound = (version: string) => ({
-    version,
-    round: attempt?.version === version ? attempt.round : AUTOMATIC,
-  });
+  const { result } = status;
+  const isNewResult = result !== null && resultNumberOf(status) !== storedReport?.resultNumber;
+  return isNewResult ? finishedAttempt(result, storedReport?.attempt) : undefined;
+}
 
-  if (inProgress !== null)
-    return { ...withRound(inProgress.version), step: "installing", log: [] } as const;
-  if (result === null || resultNumberOf(status) === stored?.resultNumber) return attempt;
+/**
+ * A round identifies one start of a rollout. The updater only knows the version, so the round comes
+ * from the stored attempt. Any other version counts as an automatic rollout.
+ */
+function roundOf(
+  version: string,
+  storedAttempt: UpdateAttempt | undefined,
+): UpdateAttempt["round"] {
+  return storedAttempt?.version === version ? storedAttempt.round : AUTOMATIC;
+}
 
+function finishedAttempt(
+  result: NonNullable<UpdaterStatus["result"]>,
+  storedAttempt: UpdateAttempt | undefined,
+): UpdateAttempt {
   const lines = result.outcome === "updated" ? [] : result.log.slice(-LOG_LINES_MAX);
   return {
-    ...withRound(result.version),
-    step: STEPS[result.outcome],
+    version: result.version,
+    round: roundOf(result.version, storedAttempt),
+    step: STEP_FOR_OUTCOME[result.outcome],
     reason: result.reason ?? undefined,
     // Replace everything except printable ASCII, so that each character is one byte.
     log: lines.map((line) => line.replace(/[^ -~]/g, "?").slice(0, LOG_LINE_BYTES_MAX)),

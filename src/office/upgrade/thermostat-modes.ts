@@ -82,8 +82,8 @@ export function outdatedModeChanges(changes: readonly Change[], replica: Replica
 
     const key = { room, field: "mode" } as const;
 
-    // A change without a value is a deletion. If a mode is already stored, `unusedModeChanges`
-    // deletes it, so there is nothing to add here.
+    // A change without a value is a deletion. If a mode is already stored,
+    // `changesToDeleteUnusedModes` deletes it, so there is nothing to add here.
     return thermostatTable.row(replica, key) ? [] : thermostatTable.change(key);
   });
 }

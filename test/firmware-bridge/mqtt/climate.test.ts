@@ -73,8 +73,8 @@ test("a unit in Fahrenheit confirms the nearest setpoint", async () => {
     temp_step: 1,
   });
   await driver.set(24);
-  const { setpoint, nearest } = await driver.read();
-  assert.deepEqual([unit.setpoint, setpoint, nearest(24)], [75, 23.89, 23.89]);
+  const { setpoint, nearestSetpoint } = await driver.read();
+  assert.deepEqual([unit.setpoint, setpoint, nearestSetpoint(24)], [75, 23.89, 23.89]);
 });
 
 test("cooling and heating each set one end of a range, moving the other end first if needed", async () => {
@@ -166,15 +166,15 @@ test("mitsubishi2MQTT's conditional templates are read without their fallback va
 
 test("a unit that keeps rounding gets whole degrees, until it reports a fraction", async () => {
   const { unit, driver } = await fixture();
-  const nearest = async () => (await driver.read()).nearest(23.5);
+  const nearestSetpoint = async () => (await driver.read()).nearestSetpoint(23.5);
   unit.remote({ mode: "cool", setpoint: 23 });
   unit.isDeaf = true;
 
   for (const expected of [23.5, 23.5, 24]) {
     await driver.set(23.5);
-    assert.equal(await nearest(), expected);
+    assert.equal(await nearestSetpoint(), expected);
   }
 
   unit.remote({ setpoint: 22.5 });
-  assert.equal(await nearest(), 23.5);
+  assert.equal(await nearestSetpoint(), 23.5);
 });

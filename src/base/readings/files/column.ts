@@ -7,7 +7,7 @@ import { isNoValue, isYesOrNo, readValue } from "../parse-value.ts";
 import type { Meaning } from "./meanings.ts";
 import { Notation } from "./notation.ts";
 import { NumberList, PointList, type TimedValues } from "./points.ts";
-import { SkipList } from "./reasons.ts";
+import { SkippedLineLog } from "./reasons.ts";
 
 /**
  * The fast path for unambiguous numbers, which fill most cells. It excludes numbers such as
@@ -33,7 +33,7 @@ export class ColumnValues {
    * closed.
    */
   hasYesOrNo = false;
-  readonly skipped: SkipList;
+  readonly skipped: SkippedLineLog;
   /** Tracks how the column's numbers are written, such as with a decimal point or a comma. */
   readonly notation = new Notation();
   /** The line number of each value in the file. */
@@ -53,7 +53,7 @@ export class ColumnValues {
   ) {
     this.kind = meaning.kind;
     this.isBoolean = isBooleanKind(meaning.kind);
-    this.skipped = new SkipList(name);
+    this.skipped = new SkippedLineLog(name);
   }
 
   add(text: string, time: RowTime): void {

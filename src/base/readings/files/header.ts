@@ -35,21 +35,9 @@ export function findHeader(rows: readonly CsvRow[]): SheetHeader {
   const [firstRow] = dataRows;
   if (firstRow === undefined) throw new UnreadableFile({ code: "no-times" });
 
-  const above = rows.filter(({ line, cells }) => line < firstRow.line && !cells.some(isTime));
-  const [headerRow = inventHeader(firstRow.cells)] = [...above].sort(
-    (left, right) => rateAsHeader(right) - rateAsHeader(left),
-  );
-
-  const { cells, line } = addUnits(headerRow, above[above.indexOf(headerRow) + 1]);
-
-  // The statistics program R numbers the rows in a first column that has no heading.
-  const isNumbered =
-    firstRow.cells.length === cells.length + 1 && /^\d{1,9}$/.test(firstRow.cells[0] ?? "");
-  const written = isNumbered && TIME_HEADING.test(cells[0] ?? "") ? ["", ...cells] : cells;
-  // Any other column with values needs a name, so that the preview can show it.
-  const headings = written.map((heading, index) =>
-    heading === "" && index > 0 && firstRow.cells[index] ? `Column ${index + 1}` : heading,
-  );
+  const { cells, line } = findHeaderRow(rows, firstRow);
+  const alignedHeadings = hasUnnamedRowNumbers(cells, firstRow.cells) ? ["", ...cells] : cells;
+  const headings = fillEmptyHeadings(alignedHeadings, firstRow.cells);
 
   const timeColumns = addHalfOfDay(findTimeColumns(headings, firstRow.cells), firstRow.cells);
   return {
@@ -61,6 +49,32 @@ export function findHeader(rows: readonly CsvRow[]): SheetHeader {
     timeHeading: timeColumns.map((index) => headings[index]).join(" + "),
     firstTime: timeTextOf({ timeColumns }, firstRow.cells),
   };
+}
+
+/** Returns the likeliest header above the data, with its units, or else a made-up header. */
+function findHeaderRow(rows: readonly CsvRow[], firstDataRow: CsvRow): CsvRow {
+  const candidates = rows.filter(
+    ({ line, cells }) => line < firstDataRow.line && !cells.some(isTime),
+  );
+  const [best] = [...candidates].sort((left, right) => rateAsHeader(right) - rateAsHeader(left));
+  if (best === undefined) return inventHeader(firstDataRow.cells);
+
+  const rowBelow = candidates[candidates.indexOf(best) + 1];
+  return addUnits(best, rowBelow);
+}
+
+/** The statistics program R numbers the rows in a first column that has no heading. */
+function hasUnnamedRowNumbers(headings: readonly string[], firstRow: readonly string[]): boolean {
+  const hasExtraCell = firstRow.length === headings.length + 1;
+  const startsWithNumber = /^\d{1,9}$/.test(firstRow[0] ?? "");
+  return hasExtraCell && startsWithNumber && TIME_HEADING.test(headings[0] ?? "");
+}
+
+/** Names the unnamed columns that have a value, except the first, so the preview can show them. */
+function fillEmptyHeadings(headings: readonly string[], firstRow: readonly string[]): string[] {
+  return headings.map((heading, index) =>
+    heading === "" && index > 0 && firstRow[index] ? `Column ${index + 1}` : heading,
+  );
 }
 
 /** Returns a row's timestamp as one text, even if it is spread over several columns. */

@@ -28,7 +28,7 @@ const SENSOR_DOMAINS = ["sensor", "binary_sensor", "climate"];
 export type Layout = "columns" | "rows" | "entities";
 
 /** One column, or the rows that describe the same sensor. */
-export interface NamedSeries {
+export interface SeriesDescription {
   /** Its heading, entity or kind. */
   readonly name: string;
   /** These are "" if the file has no such column. */
@@ -37,7 +37,7 @@ export interface NamedSeries {
   readonly unit: string;
   readonly heading: Heading;
   /** The user's corrections for this series. */
-  readonly given: ColumnFields;
+  readonly correction: ColumnFields;
 }
 
 export interface Meaning {
@@ -52,13 +52,13 @@ export type UnitSource = "--column" | "unit column" | "heading" | "cells" | "ass
  * Returns the meaning of a series, or the reason to ignore it. The user can overrule a doubt by
  * giving the series a kind, or by naming it in a correction without a wildcard (`isNamed`).
  */
-export function meaningOf(series: NamedSeries): Meaning | FileReason {
-  const { given } = series;
+export function meaningOf(series: SeriesDescription): Meaning | FileReason {
+  const { correction } = series;
   const { kind, doubt } = series.heading;
-  if (given.isIgnored) return { code: "requested" };
+  if (correction.isIgnored) return { code: "requested" };
   if (kind === undefined) return doubt ? { code: doubt } : unknownKind(series.name);
 
-  const isWanted = given.isNamed || given.kind !== undefined;
+  const isWanted = correction.isNamed || correction.kind !== undefined;
   if (doubt !== undefined && !isWanted) return { code: doubt };
 
   return { kind, stated: statedUnit(series, kind) };
@@ -66,7 +66,7 @@ export function meaningOf(series: NamedSeries): Meaning | FileReason {
 
 /** Returns the room of a series, and a name that tells it from the room's other sensors (or ""). */
 export function placeSeries(
-  series: NamedSeries,
+  series: SeriesDescription,
   sheet: { readonly file: string; readonly layout: Layout; readonly isOneRoom: boolean },
 ) {
   const place = (sheet.isOneRoom ? "" : series.heading.place) || series.sensor;
@@ -74,7 +74,7 @@ export function placeSeries(
   // Prefer the user's correction, then the room column, the place, and finally the file's name. A
   // place such as "DHT22" names a chip, and not a room.
   const room =
-    series.given.room ??
+    series.correction.room ??
     (series.room || (!isChip(place) && roomNamed(place)) || roomOfFile(sheet.file));
 
   // Remove an entity's domain: "sensor.kitchen_co2" becomes "kitchen_co2".
@@ -82,33 +82,34 @@ export function placeSeries(
   return { room, sensor: series.sensor || ownName };
 }
 
-/** Parses the name of a series. `given` is the kind that the user has chosen, if any. */
-export function headingOf(
+/** Parses the name of a series. `chosenKind` is the kind that the user has chosen, if any. */
+export function parseSeriesName(
   file: string,
   layout: Layout,
   name: string,
-  given: Kind | undefined,
+  chosenKind: Kind | undefined,
 ): Heading {
-  if (layout === "entities") return headingOfEntity(name, given);
+  if (layout === "entities") return headingOfEntity(name, chosenKind);
 
   const exact = layout === "rows" ? kindOfName(name) : undefined;
-  if (exact !== undefined) return { kind: given ?? exact, unit: "", place: "", doubt: undefined };
+  if (exact !== undefined)
+    return { kind: chosenKind ?? exact, unit: "", place: "", doubt: undefined };
 
-  const heading = readHeading(name, given);
+  const heading = readHeading(name, chosenKind);
   // Loggers also count their rows, packets and dust particles.
   if (heading.kind === "count" && !PEOPLE.test(name)) return { ...heading, doubt: "counter" };
   if (!VALUE_HEADING.test(name)) return heading;
 
   // A heading such as "mean (degC)" doesn't say what was measured. Take the kind and the place from
   // the file's name, such as lab-temperature.csv.
-  const ofFile = readHeading(roomOfFile(file), given);
+  const ofFile = readHeading(roomOfFile(file), chosenKind);
   if (ofFile.kind === undefined) return heading;
   return { ...readHeading(name, ofFile.kind), place: ofFile.place, doubt: ofFile.doubt };
 }
 
-function headingOfEntity(id: string, given: Kind | undefined): Heading {
+function headingOfEntity(id: string, chosenKind: Kind | undefined): Heading {
   const { domain = "sensor", object = id } = ENTITY.exec(id)?.groups ?? {};
-  const heading = readHeading(object, domain === "climate" ? "temperature" : given);
+  const heading = readHeading(object, domain === "climate" ? "temperature" : chosenKind);
   return SENSOR_DOMAINS.includes(domain) ? heading : { ...heading, doubt: "not-a-sensor" };
 }
 
@@ -117,8 +118,8 @@ function headingOfEntity(id: string, given: Kind | undefined): Heading {
  * and no temperature's heading names a place. "Temperature" and "Desk light" describe one room, but
  * "Lab temperature" and "Humidity" may not.
  */
-export function describesOneRoom(named: readonly NamedSeries[]): boolean {
-  const used = named.filter(({ heading, name }) => {
+export function describesOneRoom(series: readonly SeriesDescription[]): boolean {
+  const used = series.filter(({ heading, name }) => {
     return heading.kind && !heading.doubt && !VALUE_HEADING.test(name);
   });
   const headings = used.map(({ heading }) => heading);
@@ -126,10 +127,13 @@ export function describesOneRoom(named: readonly NamedSeries[]): boolean {
   return placed.length < headings.length && !placed.some(({ kind }) => kind === "temperature");
 }
 
-function statedUnit({ unit, heading, given }: NamedSeries, kind: Kind): Meaning["stated"] {
+function statedUnit(
+  { unit, heading, correction }: SeriesDescription,
+  kind: Kind,
+): Meaning["stated"] {
   // `commonUnit` comes from a correction with a wildcard, so it may not fit this series' kind.
-  const { commonUnit = "" } = given;
-  if (given.unit !== undefined) return { unit: given.unit, from: "--column" };
+  const { commonUnit = "" } = correction;
+  if (correction.unit !== undefined) return { unit: correction.unit, from: "--column" };
   if (isUnitOf(kind, commonUnit)) return { unit: commonUnit, from: "--column" };
   if (unit !== "") return { unit, from: "unit column" };
   return heading.unit === "" ? undefined : { unit: heading.unit, from: "heading" };

@@ -35,7 +35,7 @@ export class UnreadableFile extends Error {
 }
 
 /** Collects the lines that were skipped in a file or a column. */
-export class SkipList {
+export class SkippedLineLog {
   readonly groups: SkippedLines[] = [];
 
   constructor(private readonly column: string | null) {}

@@ -12,8 +12,8 @@ import type { Millis } from "../../time/time.ts";
 import { ColumnValues } from "./column.ts";
 import { type Corrections, correctionOf } from "./corrections.ts";
 import { type SheetHeader, timeTextOf } from "./header.ts";
-import { headingOf, type Layout, meaningOf, type NamedSeries } from "./meanings.ts";
-import { type FileReason, SkipList, UnreadableFile } from "./reasons.ts";
+import { type Layout, meaningOf, parseSeriesName, type SeriesDescription } from "./meanings.ts";
+import { type FileReason, SkippedLineLog, UnreadableFile } from "./reasons.ts";
 import type { CsvRow } from "./records.ts";
 import type { TimeReader } from "./times.ts";
 
@@ -32,9 +32,9 @@ const ROLES = {
 };
 type Role = keyof typeof ROLES;
 
-interface SheetSeries extends NamedSeries {
-  /** The index of the cell that has its values. */
-  readonly cell: number;
+interface SheetSeries extends SeriesDescription {
+  /** The index of the column that has its values. */
+  readonly valueColumn: number;
   /** Its values, or why they aren't read. */
   readonly content: ColumnValues | FileReason;
 }
@@ -43,7 +43,7 @@ interface SheetSeries extends NamedSeries {
 export class Sheet {
   readonly layout: Layout;
   readonly series: SheetSeries[] = [];
-  readonly skipped = new SkipList(null);
+  readonly skipped = new SkippedLineLog(null);
   /** The first time as written and as read. Undefined while no row could be used. */
   example: { readonly text: string; readonly atMs: Millis } | undefined;
   firstMs: Millis = Infinity;
@@ -108,7 +108,7 @@ export class Sheet {
     if (atMs === undefined) return this.explainBadTime(text, zone);
 
     const series = this.findOrAddSeries(cells);
-    if (series === undefined) return { code: "bad-room", text: this.cell(cells, "room") };
+    if (series === undefined) return { code: "bad-room", text: this.cellFor(cells, "room") };
 
     this.example ??= { text, atMs };
     this.firstMs = Math.min(this.firstMs, atMs);
@@ -116,8 +116,8 @@ export class Sheet {
 
     // `repeatMs` is 0, unless this local time occurred twice because summer time ended.
     const time = { line, atMs, repeatMs: this.times.repeatMs };
-    for (const { cell, content } of series) {
-      const value = cells[cell] ?? "";
+    for (const { valueColumn, content } of series) {
+      const value = cells[valueColumn] ?? "";
       // An empty state ends an entity's previous value.
       const matters = value !== "" || this.layout === "entities";
       if (matters && content instanceof ColumnValues) content.add(value, time);
@@ -140,7 +140,7 @@ export class Sheet {
     for (const column of this.keyColumns) key += `${cells[column] ?? ""}\n`;
     const known = this.seriesByKey.get(key);
     if (known !== undefined) return known;
-    if (this.roles.has("room") && !isRoomName(this.cell(cells, "room"))) return undefined;
+    if (this.roles.has("room") && !isRoomName(this.cellFor(cells, "room"))) return undefined;
 
     const added = this.findValueColumns().map((column) => this.addSeries(cells, column));
     this.seriesByKey.set(key, added);
@@ -149,34 +149,39 @@ export class Sheet {
 
   /** Creates the series for a column of values, given the first row in which it appears. */
   private addSeries(cells: readonly string[], column: number): SheetSeries {
-    const { file, layout, corrections } = this;
-    const index = this.series.length;
-    if (index >= SERIES_MAX) throw new UnreadableFile({ code: "too-many-series" });
+    if (this.series.length >= SERIES_MAX) throw new UnreadableFile({ code: "too-many-series" });
 
-    const name = this.nameOf(cells, column);
-    // The user can correct a series, either by its name or by its position.
-    const given = { ...correctionOf(corrections, file, name), ...corrections.byIndex?.[index] };
-    // If a row has several values, its "Unit" cell only applies to the "Value" column.
-    const hasUnitCell = column === this.roles.get("value") || this.findValueColumns().length === 1;
-    const named = {
-      name,
-      room: this.cell(cells, "room"),
-      sensor: this.cell(cells, "sensor"),
-      unit: hasUnitCell ? this.cell(cells, "unit") : "",
-      given,
-      heading: headingOf(file, layout, name, given.kind),
-    };
-
-    const meaning = meaningOf(named);
-    // A result with a `code` is a reason to ignore the series.
-    const content = "code" in meaning ? meaning : new ColumnValues(name, meaning);
-    const isThermostat = layout === "entities" && name.startsWith("climate.");
-
-    // Without a column for the thermostat's temperature, -1 makes every value read as empty.
-    const cell = isThermostat ? (this.roles.get("thermostat") ?? -1) : column;
-    const series = { ...named, cell, content };
+    const description = this.describeNextSeries(cells, column);
+    const valueColumn = this.valueColumnOf(description, column);
+    const series = { ...description, valueColumn, content: initialContent(description) };
     this.series.push(series);
     return series;
+  }
+
+  /** Collects what the file and the user say about the series that is about to be added. */
+  private describeNextSeries(cells: readonly string[], column: number): SeriesDescription {
+    const { file, layout, corrections } = this;
+    const name = this.nameOf(cells, column);
+    const correctionByName = correctionOf(corrections, file, name);
+    const correctionByPosition = corrections.byIndex?.[this.series.length];
+    const correction = { ...correctionByName, ...correctionByPosition };
+
+    // If a row has several values, its "Unit" cell only applies to the "Value" column.
+    const hasUnitCell = column === this.roles.get("value") || this.findValueColumns().length === 1;
+    return {
+      name,
+      room: this.cellFor(cells, "room"),
+      sensor: this.cellFor(cells, "sensor"),
+      unit: hasUnitCell ? this.cellFor(cells, "unit") : "",
+      correction,
+      heading: parseSeriesName(file, layout, name, correction.kind),
+    };
+  }
+
+  private valueColumnOf({ name }: SeriesDescription, usualColumn: number): number {
+    const isThermostat = this.layout === "entities" && name.startsWith("climate.");
+    // Without a column for the thermostat's temperature, -1 makes every value read as empty.
+    return isThermostat ? (this.roles.get("thermostat") ?? -1) : usualColumn;
   }
 
   private findLayout(): Layout {
@@ -196,14 +201,21 @@ export class Sheet {
   }
 
   private nameOf(cells: readonly string[], column: number): string {
-    if (this.layout === "rows") return this.cell(cells, "kind");
-    if (this.layout === "entities") return this.cell(cells, "entity");
+    if (this.layout === "rows") return this.cellFor(cells, "kind");
+    if (this.layout === "entities") return this.cellFor(cells, "entity");
 
     const isValueOfSensor = column === this.roles.get("value") && this.roles.has("sensor");
-    return isValueOfSensor ? this.cell(cells, "sensor") : (this.header.headings[column] ?? "");
+    return isValueOfSensor ? this.cellFor(cells, "sensor") : (this.header.headings[column] ?? "");
   }
 
-  private cell(cells: readonly string[], role: Role): string {
+  private cellFor(cells: readonly string[], role: Role): string {
     return cells[this.roles.get(role) ?? -1] ?? "";
   }
+}
+
+/** Returns an empty collection for the values of a series, or the reason to ignore the series. */
+function initialContent(description: SeriesDescription): ColumnValues | FileReason {
+  const kindAndUnitOrReason = meaningOf(description);
+  if ("code" in kindAndUnitOrReason) return kindAndUnitOrReason;
+  return new ColumnValues(description.name, kindAndUnitOrReason);
 }

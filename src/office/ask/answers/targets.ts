@@ -10,12 +10,15 @@ import { isFollowed } from "../../rooms/room-state.ts";
 import { checkTargetRange } from "../../rooms/shared/target-value.ts";
 import { explainThermostat } from "../../thermostats/shared/states.ts";
 import { MODE_FOR } from "../../thermostats/turn.ts";
+import type { IntentOfType } from "../intent.ts";
 import type { AskView } from "../view.ts";
 import { missingActuatorLine } from "./actuators.ts";
 import type { Answering, AnswerLine, Phrasing } from "./phrasing.ts";
 import { readingOf, roomReadingLine, roomsOf } from "./readings.ts";
 
 type Target = AskView["targets"][number];
+type ProposedTarget = Pick<Target, "room" | "kind" | "value">;
+type SetTargetRequest = IntentOfType<"set-target">;
 
 /** Gives the targets of rooms, and how far the values are from them. */
 export const answerTarget: Answering<"target"> = (view, phrasing, { kind, where }) => {
@@ -87,17 +90,9 @@ function targetLine(view: AskView, phrasing: Phrasing, target: Target): AnswerLi
  * The question itself must not change anything: it is a GET request, which any web page can make a
  * browser send.
  */
-export const answerSetTarget: Answering<"set-target"> = (
-  view,
-  phrasing,
-  { kind, where, value: requested, degrees, job },
-) => {
-  // `job` is "heating" or "cooling" in a request such as "cool the lab to 23". Only the rooms whose
-  // thermostats can do that job are considered then.
-  const capable = view.thermostats.filter(({ modes }) => job && modes.includes(MODE_FOR[job]));
-  const rooms = roomsOf(view, where).filter(
-    (key) => !job || capable.some(({ room }) => room === key),
-  );
+export const answerSetTarget: Answering<"set-target"> = (view, phrasing, request) => {
+  const { where, job } = request;
+  const rooms = candidateRooms(view, request);
   const [room] = rooms;
   if (room === undefined) {
     return job
@@ -109,22 +104,47 @@ export const answerSetTarget: Answering<"set-target"> = (
     return [{ text: phrasing.text("setWhich", { rooms: phrasing.list(names, "or") }) }];
   }
 
+  return answerForRoom(view, phrasing, request, room);
+};
+
+/**
+ * Returns the rooms that a request may mean. A request such as "cool the lab to 23" has a `job`,
+ * and can only mean rooms whose thermostats can do that job.
+ */
+function candidateRooms(view: AskView, { where, job }: SetTargetRequest): readonly string[] {
+  const rooms = roomsOf(view, where);
+  if (job === undefined) return rooms;
+
+  const capable = view.thermostats.filter(({ modes }) => modes.includes(MODE_FOR[job]));
+  return rooms.filter((key) => capable.some(({ room }) => room === key));
+}
+
+function isInFahrenheit(request: SetTargetRequest, phrasing: Phrasing): boolean {
+  const { kind, value, degrees: statedScale } = request;
+  if (statedScale !== undefined) return statedScale === "F";
+
   // For an asker who uses Fahrenheit, "set the lab to 70" means °F, as 70 is too high for °C.
-  const impliesFahrenheit =
-    phrasing.isFahrenheit && kind === "temperature" && requested > targetRange(kind).max;
-  const isFahrenheit = degrees === undefined ? impliesFahrenheit : degrees === "F";
-  const value = isFahrenheit ? toCelsius(requested, "F") : requested;
+  return phrasing.isFahrenheit && kind === "temperature" && value > targetRange(kind).max;
+}
+
+/** Proposes the requested target, unless it is implausible or would change nothing. */
+function answerForRoom(
+  view: AskView,
+  phrasing: Phrasing,
+  request: SetTargetRequest,
+  room: string,
+): AnswerLine[] {
+  const { kind, job } = request;
+  const isFahrenheit = isInFahrenheit(request, phrasing);
+  const value = isFahrenheit ? toCelsius(request.value, "F") : request.value;
   if (!checkTargetRange(kind, value).ok) {
     const slots = { kind: phrasing.kind(kind), value: phrasing.quantity(value, unitOf(kind)) };
     return [{ text: phrasing.text("setImplausible", slots) }];
   }
 
-  const {
-    mode,
-    modes = [],
-    setpoint = value,
-  } = view.thermostats.find((candidate) => candidate.room === room) ?? {};
-  const valueInCommand = isFahrenheit ? `${requested}F` : String(value);
+  const target = { room, kind, value };
+  const { mode, modes = [] } = thermostatOf(view, room) ?? {};
+  const valueInCommand = isFahrenheit ? `${request.value}F` : String(value);
   const slots = {
     slug: phrasing.roomInCommand(room),
     kind,
@@ -133,30 +153,54 @@ export const answerSetTarget: Answering<"set-target"> = (
     // so it is "auto" if the room can both heat and cool.
     mode: modes.at(-1) ?? "",
   };
-  const line = { text: phrasing.text("setHow", slots), target: { room, kind, value } };
+  const proposal = { text: phrasing.text("setHow", slots), target };
 
   // If the thermostat isn't in the mode for the requested job, propose that mode too.
   if (job !== undefined && mode !== MODE_FOR[job]) {
     const thermostat = { room, mode: MODE_FOR[job] };
     return [
-      { ...line, thermostat },
+      { ...proposal, thermostat },
       { text: phrasing.text("modeToo", { ...slots, ...thermostat }) },
     ];
   }
 
-  // The request changes nothing if the room has this target and its thermostat is applying it. The
-  // setpoint can differ from the target, for example while the thermostat is saving energy.
-  const current = view.targets.find((target) => target.room === room && target.kind === kind);
-  if (current?.value === value && (kind !== "temperature" || setpoint === value)) {
+  if (isAlreadyInEffect(view, target)) {
     const already = { room: phrasing.room(room), value: phrasing.value(kind, value) };
     return [{ text: phrasing.text("alreadyTarget", already) }];
   }
 
+  const caveat = caveatAbout(view, phrasing, target, slots);
+  return caveat === undefined ? [proposal] : [proposal, { text: caveat }];
+}
+
+/**
+ * Whether the room has this target, and its thermostat is applying it. The setpoint can differ from
+ * the target, for example while the thermostat is saving energy.
+ */
+function isAlreadyInEffect(view: AskView, { room, kind, value }: ProposedTarget): boolean {
+  const current = view.targets.find((target) => target.room === room && target.kind === kind);
+  const { setpoint = value } = thermostatOf(view, room) ?? {};
+  return current?.value === value && (kind !== "temperature" || setpoint === value);
+}
+
+/** Returns a note if the target will have no effect, or will only last for today. */
+function caveatAbout(
+  view: AskView,
+  phrasing: Phrasing,
+  { room, kind }: ProposedTarget,
+  slots: Record<"slug" | "kind" | "value" | "mode", string>,
+): string | undefined {
   const warning = warnIfNotFollowed(view, phrasing, room, kind);
-  if (warning !== undefined) return [line, { text: warning }];
-  if (kind !== "temperature" || mode === undefined) return [line];
-  return [line, { text: phrasing.text(mode === "off" ? "setWhileOff" : "setToday", slots) }];
-};
+  if (warning !== undefined) return warning;
+
+  const mode = thermostatOf(view, room)?.mode;
+  if (kind !== "temperature" || mode === undefined) return undefined;
+  return phrasing.text(mode === "off" ? "setWhileOff" : "setToday", slots);
+}
+
+function thermostatOf(view: AskView, room: string) {
+  return view.thermostats.find((thermostat) => thermostat.room === room);
+}
 
 /** Returns a warning if nothing in the room acts on a target, and otherwise undefined. */
 function warnIfNotFollowed(view: AskView, phrasing: Phrasing, room: string, kind: Kind) {
@@ -175,7 +219,8 @@ function thermostatNote(view: AskView, phrasing: Phrasing, room: string, kind: K
   );
   if (thermostat === undefined) return "";
 
-  const format = { nowMs: view.wallMs, degrees: (degC: number) => phrasing.value(kind, degC) };
+  const formatTemperature = (degC: number) => phrasing.value(kind, degC);
+  const format = { nowMs: view.wallMs, degrees: formatTemperature };
   const reason = explainThermostat(thermostat, phrasing.formats, format);
   const why = phrasing.withNextChange(reason, thermostat.next);
   return ` ${phrasing.text("thermostat", { why })}`;

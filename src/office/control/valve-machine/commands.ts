@@ -56,8 +56,8 @@ export function withCommandStarted(
 }
 
 /** Returns the closest setpoint that the device accepts. */
-export function roundSetpoint(setpoint: Setpoint, { nearest }: ValveStatus): Setpoint {
-  return setpoint === "off" ? setpoint : nearest(setpoint);
+export function roundSetpoint(setpoint: Setpoint, { nearestSetpoint }: ValveStatus): Setpoint {
+  return setpoint === "off" ? setpoint : nearestSetpoint(setpoint);
 }
 
 /**
@@ -97,7 +97,7 @@ function stateAt(
   report: ValveStatus,
 ): Switched {
   if (setpoint === "off") return "off";
-  return device.type === "unit" || setpoint > report.nearest(frost) ? "on" : "off";
+  return device.type === "unit" || setpoint > report.nearestSetpoint(frost) ? "on" : "off";
 }
 
 function isDue({ name, firstMs, sentMs, overtaken }: Command, nowMs: Millis): boolean {

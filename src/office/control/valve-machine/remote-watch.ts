@@ -45,19 +45,20 @@ export function noteCommand(remote: RemoteWatch, setting: string, nowMs: Millis)
   return { ...remote, unconfirmed, sentMs: nowMs };
 }
 
-/** Records a reported setting. `isForeign` means that it is a change that no command explains. */
+/** Records a reported setting, and says whether it is a change that no command explains. */
 export function noteSetting(
   { seen, unconfirmed, sentMs }: RemoteWatch,
   setting: string,
   nowMs: Millis,
-): { readonly remote: RemoteWatch; readonly isForeign: boolean } {
+): { readonly remote: RemoteWatch; readonly isUnexplainedChange: boolean } {
   const hasRecentCommand = unconfirmed.length > 0 && nowMs < sentMs + CONFIRM_MS;
-  const isForeign = setting !== seen && !hasRecentCommand && !unconfirmed.includes(setting);
+  const isUnexplainedChange =
+    setting !== seen && !hasRecentCommand && !unconfirmed.includes(setting);
 
   // Suppose that the unit is at 24, and we send 22 and then 24. A report of 24 may predate both
   // commands, so that 22 is still to come. An unchanged setting therefore only counts as a
   // confirmation after `CONFIRM_MS`.
   const isConfirmed = setting === unconfirmed[0] && (setting !== seen || !hasRecentCommand);
-  const remaining = isForeign || isConfirmed ? [] : unconfirmed;
-  return { remote: { seen: setting, unconfirmed: remaining, sentMs }, isForeign };
+  const remaining = isUnexplainedChange || isConfirmed ? [] : unconfirmed;
+  return { remote: { seen: setting, unconfirmed: remaining, sentMs }, isUnexplainedChange };
 }

@@ -2,6 +2,7 @@
 // valve's knob or the air conditioner's remote control. Each report is first attributed to a cause,
 // and then compared with the setpoint that we want.
 // - A "unit" is an air conditioner. Its "setting" is its mode and setpoint, as one string.
+// - `machine.contact` is the outcome of the last call to the device.
 // - `machine.request` is the manual override. If it has no author (`who`), it was made on the
 //   device.
 // - `machine.desired` is our setpoint, or undefined while the device's own setting is in effect.
@@ -10,7 +11,7 @@
 
 import type { Switched } from "#base/readings/actuator";
 import { HOUR_MS, type Millis, SECOND_MS } from "#base/time/time";
-import type { ActuatorStatus, ValveStatus } from "#firmware-bridge/actuators/driver";
+import type { ActuatorStatus, ClimateJob, ValveStatus } from "#firmware-bridge/actuators/driver";
 import type { Competitors } from "../partition/missing-pis.ts";
 import { roundSetpoint } from "./commands.ts";
 import { SLEEP_MS_MAX } from "./queries.ts";
@@ -30,7 +31,7 @@ const THAW_MS = 15 * SECOND_MS;
 /** The response to a read that started at `askedMs`. */
 interface Answer {
   readonly report: ValveStatus;
-  readonly competitors: Competitors;
+  readonly otherPis: Competitors;
   readonly askedMs: Millis;
 }
 
@@ -45,7 +46,9 @@ export function afterReport(machine: ValveMachine, answer: Answer): ValveMachine
 export function needsNewDecision({ device, contact }: ValveMachine, report: ValveStatus): boolean {
   const setting = settingOf(report);
   if (device.type === "valve" || setting === undefined) return false;
-  return contact.name !== "reporting" || setting !== device.remote.seen;
+
+  const wasReporting = contact.name === "reporting";
+  return !wasReporting || setting !== device.remote.seen;
 }
 
 function afterValveReport(before: ValveMachine, answer: Answer): ValveMachine {
@@ -53,18 +56,35 @@ function afterValveReport(before: ValveMachine, answer: Answer): ValveMachine {
   const state = isOpen(report, before.frost) ? "on" : "off";
   const attributed = forgetFormerSetpoint(followKnob(before, state, answer), report);
   const compared = compareSetpoints(attributed, answer);
-  if (report.setpoint === undefined) return { ...compared, contact: { name: "silent" } };
+  if (report.setpoint === undefined) return withSilentDevice(compared);
 
   // We don't record "off" while a command that opens the valve may still be on its way.
   const isCertain = state === "on" || compared.differsSinceMs === undefined;
   const machine = isCertain ? withState(compared, state, askedMs) : compared;
-  const status = valveStatus(machine, report);
+  return withReportingDevice(machine, report, valveStatus(machine, report));
+}
+
+/** Records that the read succeeded, but that the device hasn't reported a setting. */
+function withSilentDevice(machine: ValveMachine): ValveMachine {
+  return { ...machine, contact: { name: "silent" } };
+}
+
+function withReportingDevice(
+  machine: ValveMachine,
+  report: ValveStatus,
+  status: ActuatorStatus | undefined,
+): ValveMachine {
   return { ...machine, contact: { name: "reporting", report, status } };
 }
 
+/** Whether the device is in a mode that our next command has to change, such as "auto". */
+function needsModeChange({ mode }: ValveStatus): boolean {
+  return mode === "wrong";
+}
+
 /** Whether a valve's mode and setpoint let it heat beyond frost protection. */
-function isOpen({ mode, setpoint, nearest }: ValveStatus, frost: number): boolean {
-  return mode === "regulating" ? Number(setpoint) > nearest(frost) : mode !== "off";
+function isOpen({ mode, setpoint, nearestSetpoint }: ValveStatus, frost: number): boolean {
+  return mode === "regulating" ? Number(setpoint) > nearestSetpoint(frost) : mode !== "off";
 }
 
 /** Starts, updates or ends the manual override of a valve's knob. */
@@ -109,53 +129,51 @@ function valveStatus(machine: ValveMachine, report: ValveStatus): ActuatorStatus
   const { mode, battery, isHeating = isOpen(report, machine.frost) } = report;
   // The status is unknown, because in these modes a valve may be fully open, whatever its setpoint
   // and its thermometer say.
-  if (!isHeating && (mode === "unknown" || mode === "wrong")) return undefined;
+  if (!isHeating && (mode === "unknown" || needsModeChange(report))) return undefined;
 
   const setpoint = machine.differsSinceMs === undefined ? report.setpoint : undefined;
   return { state: isHeating ? "on" : "off", setpoint, battery };
 }
 
-function afterUnitReport(before: ValveMachine, unit: AirConditioner, answer: Answer): ValveMachine {
+function afterUnitReport(
+  before: ValveMachine,
+  unitState: AirConditioner,
+  answer: Answer,
+): ValveMachine {
   const { report, askedMs } = answer;
   const setting = settingOf(report);
   if (setting === undefined) {
-    return {
-      ...compareSetpoints(dropUnwantedCommand(before), answer),
-      contact: { name: "silent" },
-    };
+    return withSilentDevice(compareSetpoints(dropUnwantedCommand(before), answer));
   }
 
-  const { remote, isForeign } = noteSetting(unit.remote, setting, askedMs);
+  const { remote, isUnexplainedChange } = noteSetting(unitState.remote, setting, askedMs);
   const state = report.mode === "off" ? "off" : "on";
-  const attributed = isForeign ? followRemote(before, unit, state, answer) : before;
+  const attributed = isUnexplainedChange ? followRemote(before, unitState, state, answer) : before;
   const compared = compareSetpoints(dropUnwantedCommand(attributed), answer);
 
   // We don't record "off" while a command that turns the unit on may still be on its way.
   const isCertain = state === "on" || settledSetting(remote) !== undefined;
-  const reportedJob = report.unit?.job ?? (report.isHeating ? "heating" : "cooling");
   const machine: ValveMachine = {
     ...(isCertain ? withState(compared, state, askedMs) : compared),
     device: { type: "unit", remote, isInterrupted: false, reportedMs: askedMs },
-    job: state === "on" ? reportedJob : before.job,
+    job: state === "on" ? reportedJob(report) : before.job,
   };
-  const status = unitStatus(machine, report);
-  return { ...machine, contact: { name: "reporting", report, status } };
+  return withReportingDevice(machine, report, unitStatus(machine, report));
 }
 
 /**
- * Handles a setting that this Pi hasn't sent. Unless another Pi may have sent it, it is attributed
- * to a person. That includes the setting that the unit has when it is added.
+ * Handles a setting that this Pi hasn't sent, including the one that a unit has when it is added.
+ * It starts a manual override, unless it is the setting that we want anyway, or may come from the
+ * unit's schedule or from another Pi's command.
  */
 function followRemote(
   machine: ValveMachine,
-  unit: AirConditioner,
+  unitState: AirConditioner,
   state: Switched,
   answer: Answer,
 ): ValveMachine {
   const { request, desired } = machine;
-  // `isInterrupted` means that the unit's previous Pi left a command unconfirmed.
-  const mayBeCommand = answer.report.isByProgram || unit.isInterrupted || wasJustFrozen(answer);
-  if (!mayBeCommand && !reportsSetpoint(machine, answer.report, desired)) {
+  if (!mayBeAutomatic(unitState, answer) && !reportsSetpoint(machine, answer.report, desired)) {
     return withDeviceOverride(machine, state, answer);
   }
 
@@ -164,15 +182,26 @@ function followRemote(
   return { ...machine, request: { ...request, state } };
 }
 
+/** Whether the unit's schedule or another Pi's command may have caused the reported setting. */
+function mayBeAutomatic(unitState: AirConditioner, answer: Answer): boolean {
+  // `isInterrupted` means that the unit's previous Pi left a command unconfirmed.
+  return answer.report.isByProgram || unitState.isInterrupted || wasJustFrozen(answer);
+}
+
+function reportedJob({ unit: unitDetails, isHeating }: ValveStatus): ClimateJob {
+  return unitDetails?.job ?? (isHeating ? "heating" : "cooling");
+}
+
 function dropUnwantedCommand(machine: ValveMachine): ValveMachine {
   return machine.desired === undefined ? { ...machine, command: NO_COMMAND } : machine;
 }
 
 function unitStatus(machine: ValveMachine, report: ValveStatus): ActuatorStatus | undefined {
-  const { mode, isHeating, unit, setpoint } = report;
+  const { mode, isHeating, unit: unitDetails, setpoint } = report;
   if (mode === "unknown") return undefined;
 
-  const isWorking = (machine.job === "heating" ? isHeating : unit?.isCooling) ?? mode !== "off";
+  const isWorking =
+    (machine.job === "heating" ? isHeating : unitDetails?.isCooling) ?? mode !== "off";
   const isConfirmed = machine.differsSinceMs === undefined && mode === "regulating";
   return { state: isWorking ? "on" : "off", setpoint: isConfirmed ? setpoint : undefined };
 }
@@ -199,18 +228,18 @@ function reportsSetpoint(
   if (device.type === "unit") {
     return settingOf(report) === settingFor(job, roundSetpoint(setpoint, report));
   }
-  return report.mode !== "off" && report.mode !== "wrong" && report.setpoint === setpoint;
+  return report.mode !== "off" && !needsModeChange(report) && report.setpoint === setpoint;
 }
 
 /** Leaves the device alone for an hour, because a person has changed its setting. */
 function withDeviceOverride(machine: ValveMachine, state: Switched, answer: Answer): ValveMachine {
   // During a network partition, the "person" may really have been another Pi.
-  const isDoubtful = answer.competitors.maySwitchSince(answer.askedMs);
+  const isDoubtful = answer.otherPis.maySwitchSince(answer.askedMs);
   const request = { state, untilMs: answer.askedMs + HOUR_MS, isDoubtful };
   return { ...machine, request, desired: undefined };
 }
 
 /** Another Pi may have set the device while this one was frozen. */
-function wasJustFrozen({ competitors, askedMs }: Answer): boolean {
-  return competitors.wasFrozenSince(askedMs - THAW_MS);
+function wasJustFrozen({ otherPis, askedMs }: Answer): boolean {
+  return otherPis.wasFrozenSince(askedMs - THAW_MS);
 }

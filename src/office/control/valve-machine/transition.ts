@@ -123,7 +123,7 @@ function onReadResult(before: ValveMachine, result: ReadResult): ValveStep {
 
   const { askedMs } = call;
   const { report, competitors, nowMs } = result;
-  const withReport = afterReport(before, { report, competitors, askedMs });
+  const withReport = afterReport(before, { report, otherPis: competitors, askedMs });
   if (before.phase.name === "closing") return endCall(withReport);
   // An air conditioner has reported a setting that the last decision didn't know, perhaps from its
   // remote control. Send nothing, but decide and read again immediately.

@@ -65,18 +65,26 @@ export function readLegend(lines: readonly Line[]): Legend {
 
 /** Whether a row's flags, such as "DC", say that its host may not be connected now. */
 export function hasAbsentFlags(row: string, legend: Legend): boolean {
-  const flags = row.split(/\s+/).filter((word) => [...word].every((letter) => legend.has(letter)));
-  const meanings = [...flags.join("")].map((letter) => legend.get(letter));
-  if (meanings.includes("disabled") || hasAbsentColumn(meanings.join(" "))) return true;
+  const rowFlags = spellOutFlags(row, legend);
+  if (rowFlags.includes("disabled") || hasWordForAbsence(rowFlags.join(" "))) return true;
 
   // Some tables mark their complete entries instead of their incomplete ones.
-  const legendMeanings = new Set(legend.values());
-  if (!legendMeanings.has("complete") || legendMeanings.has("incomplete")) return false;
+  const possibleFlags = new Set(legend.values());
+  const marksOnlyComplete = possibleFlags.has("complete") && !possibleFlags.has("incomplete");
+  if (!marksOnlyComplete) return false;
+  if (!rowFlags.includes("complete")) return true;
 
   // An entry that was made by hand always has the flag "complete", so the flag proves nothing. Such
   // a row needs a word like "reachable" to count as present.
-  const isManualEntry = legendMeanings.has("dynamic") && !meanings.includes("dynamic");
-  return !meanings.includes("complete") || (isManualEntry && !hasWordOf(row, PRESENT_WORDS));
+  const isManualEntry = possibleFlags.has("dynamic") && !rowFlags.includes("dynamic");
+  return isManualEntry && !hasWordOf(row, PRESENT_WORDS);
+}
+
+/** Returns `["dynamic", "complete"]` for a row with the flags "DC". */
+function spellOutFlags(row: string, legend: Legend): string[] {
+  const isFlagGroup = (word: string) => [...word].every((letter) => legend.has(letter));
+  const letters = row.split(/\s+/).filter(isFlagGroup).join("");
+  return [...letters].map((letter) => legend.get(letter) ?? "");
 }
 
 /** Whether a row has flags, and no word that gives its state. */
@@ -134,12 +142,12 @@ function splitBefore(lines: readonly Line[], isStart: (line: Line) => boolean): 
   return parts;
 }
 
-/** Whether a column of a row says that its host may not be connected now. */
-export function hasAbsentColumn(row: string): boolean {
-  const columns = row.replace(LABELLED_VALUE, " ");
-  if (hasWordOf(columns, ABSENT_WORDS) || UNCONFIRMED_FLAGS.test(row)) return true;
+/** Whether a word without a label, such as "STALE", says that a host may not be connected now. */
+export function hasWordForAbsence(text: string): boolean {
+  const unlabelled = text.replace(LABELLED_VALUE, " ");
+  if (hasWordOf(unlabelled, ABSENT_WORDS) || UNCONFIRMED_FLAGS.test(text)) return true;
 
-  return hasWordOf(columns, MANUAL_ENTRY_WORDS) && !hasWordOf(columns, PRESENT_WORDS);
+  return hasWordOf(unlabelled, MANUAL_ENTRY_WORDS) && !hasWordOf(unlabelled, PRESENT_WORDS);
 }
 
 /**

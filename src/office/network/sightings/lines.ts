@@ -18,9 +18,9 @@ import { findIp, findMacs } from "./addresses.ts";
 import {
   type Block,
   findBlocks,
-  hasAbsentColumn,
   hasAbsentFlags,
   hasAbsentLabel,
+  hasWordForAbsence,
   type Legend,
   type Line,
   needsLegend,
@@ -198,7 +198,7 @@ function isPlain({ text, macs }: Line): boolean {
 
   // Words such as `status=bound` or `dev eth0 …` belong to a table, not to a name.
   const hasLabels = /=|^dev \S+ /.test(words.join(" "));
-  return columns.length <= 1 && !hasLabels && !hasAbsentColumn(words.at(-1) ?? "");
+  return columns.length <= 1 && !hasLabels && !hasWordForAbsence(words.at(-1) ?? "");
 }
 
 function parseRow(
@@ -216,7 +216,7 @@ function parseRow(
 
   // The flags are on the line that has the IP address, so the rest of a wrapped row has none.
   const isFlagged = ip !== undefined && hasAbsentFlags(text, legend);
-  const isAbsent = block?.isAbsent || isFlagged || hasAbsentColumn(text) || hasAbsentLabel(text);
+  const isAbsent = block?.isAbsent || isFlagged || hasWordForAbsence(text) || hasAbsentLabel(text);
   return ok({ mac, ip: ip ?? block?.ip, name: undefined, isAbsent });
 }
 

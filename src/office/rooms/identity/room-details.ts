@@ -63,7 +63,7 @@ export function roomDetails(office: Office): ReadonlyMap<string, RoomDetails> {
  * is renamed to "Support", a Pi whose file still says "Sales" would no longer recognise its room.
  * So we "confirm" the Pi's current room key in `confirmedRoomTable`, and the Pi keeps using it.
  */
-export function confirmationChanges(changes: readonly Change[], office: Office): Change[] {
+export function changesToKeepPisInRooms(changes: readonly Change[], office: Office): Change[] {
   const { replica } = office;
   const written = roomTable.writtenBy(changes);
   if (written.length === 0) return [];

@@ -19,7 +19,7 @@ import { thermostatTable } from "./tables.ts";
  * A mode can still be left behind, for example if two Pis each delete one of a room's two heaters.
  * Such a mode is deleted when its room gets a device that it would start.
  */
-export function unusedModeChanges(changes: readonly Change[], replica: Replica): Change[] {
+export function changesToDeleteUnusedModes(changes: readonly Change[], replica: Replica): Change[] {
   const predicted = predictEquipment(changes, replica);
   const present = equipmentByRoom(replica);
   // It is the very same map if the changes affect no device and no Pi.

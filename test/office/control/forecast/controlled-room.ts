@@ -102,7 +102,7 @@ function airConditioner(compressor: FakeActuator): ValveDriver {
         jobs: ["cooling"],
         isCooling: isOn,
       },
-      nearest: Math.round,
+      nearestSetpoint: Math.round,
     };
   };
 

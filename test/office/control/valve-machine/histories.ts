@@ -35,7 +35,8 @@ const STEPS = 150;
 const PAUSES_MS = [0, SECOND_MS, 5 * SECOND_MS, 40 * SECOND_MS, 20 * MINUTE_MS];
 const AFTER_FREEZE = { ...NO_COMPETITORS, wasFrozenSince: () => true };
 
-export const nearest = (degC: number) => Math.min(30, Math.max(5, Math.round(degC * 2) / 2));
+export const nearestSetpoint = (degC: number) =>
+  Math.min(30, Math.max(5, Math.round(degC * 2) / 2));
 
 export function policyFor(type: DeviceType, mode: ThermostatMode): ActuatorPolicy {
   const policy = { ...HEATER, isValve: true, thermostat: { ...THERMOSTAT, mode } } as const;
@@ -47,7 +48,7 @@ export function policyFor(type: DeviceType, mode: ThermostatMode): ActuatorPolic
 
 /** Returns the report of a device that has this setting, or that hasn't published one. */
 export function reportFor(type: DeviceType, setting?: Setting): ValveStatus {
-  const common = { isByProgram: false, temperature: 22, isHeating: undefined, nearest };
+  const common = { isByProgram: false, temperature: 22, isHeating: undefined, nearestSetpoint };
   if (setting === undefined) return { ...common, mode: "unknown" };
 
   const { setpoint, job } = setting;

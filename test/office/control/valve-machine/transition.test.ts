@@ -12,7 +12,7 @@ import { roomAt, THERMOSTAT } from "../control-cases.ts";
 import {
   type DeviceType,
   FAULT,
-  nearest,
+  nearestSetpoint,
   playHistory,
   policyFor,
   reportFor,
@@ -157,7 +157,7 @@ for (const type of ["valve", "unit"] as const) {
       }
 
       assert.ok(typeof setpoint === "number" && setpoint >= THERMOSTAT.frost);
-      assert.equal(setpoint, nearest(setpoint));
+      assert.equal(setpoint, nearestSetpoint(setpoint));
       const shiftMax = step.event.type === "close" ? 0 : 6;
       assert.ok(Math.abs(setpoint - Number(decision.setpoint)) <= shiftMax);
       assert.equal(step.event.type === "close" || step.machine.state === "on", true);
