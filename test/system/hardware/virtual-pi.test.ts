@@ -214,7 +214,7 @@ test("sensors and actuators work on a virtual Pi", { skip }, async (t) => {
 
   await step("another Pi can add, move and remove a motion sensor", async () => {
     const exported = () => pi.shell("ls /sys/class/gpio | grep -c '^gpio[0-9]' || true");
-    const motion = { platform: "gpio", name: "Motion", node: piId, pin: 25, kind: "motion" };
+    const motion = { platform: "gpio", name: "Motion", pi: piId, pin: 25, kind: "motion" };
     await desk.change([deviceTable.change("motion", motion)]);
     await deskShows("motion", ROOM, "motion", false);
     await header.drive(25, "high");
