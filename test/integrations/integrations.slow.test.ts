@@ -200,7 +200,7 @@ async function checkFailover(office: IntegrationsOffice): Promise<void> {
 
   await until("others answer", async () =>
     [slack.posts, mattermost.posts].every((posts) =>
-      /warmest room is kitchen|has been offline/.test(JSON.stringify(posts)),
+      /warmest room is Kitchen|has been offline/.test(JSON.stringify(posts)),
     ),
   );
   await until("Slack has all acknowledgements", async () => slack.unacknowledged === 0);
