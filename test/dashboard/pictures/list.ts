@@ -162,7 +162,8 @@ export const PICTURES: readonly Picture[] = [
     reader: "visitor",
     path: "/wall",
     window: { width: 1_280, height: 720 },
-    waitFor: [SPARKLINES],
+    // A room that shows a booking or an alert has no sparkline on the wall.
+    waitFor: [".sparkline svg >> nth=2"],
   },
   {
     file: "door-sign.png",
