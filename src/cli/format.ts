@@ -160,3 +160,8 @@ export function forShell(text: string): string {
 export function section(title: string, lines: readonly string[]): string {
   return lines.length === 0 ? "" : `${title}\n${lines.map((line) => `  ${line}\n`).join("")}`;
 }
+
+/** Names the creator of an account, token or join code. "root" means a command on a Pi itself. */
+export function describeCreator(name: string): string {
+  return name === "root" ? "a command-line user" : name;
+}

@@ -6,7 +6,7 @@
 
 import * as v from "valibot";
 import { err, ok, type Result } from "#base/result";
-import { type MistakeReason, reasonOfIssue } from "#base/settings/mistake";
+import { type MistakeReason, mistakeLine, reasonOfIssue } from "#base/settings/mistake";
 import { SCHEMA_BY_KEY } from "./office-schema.ts";
 import { type ConfigFile, fileSchema } from "./schema.ts";
 import type { LineProblem } from "./yaml-text.ts";
@@ -39,7 +39,7 @@ export interface YamlFile {
   isExplicitNull(keys: readonly unknown[]): boolean;
   /** Warnings about text that YAML may read differently from what its author meant. */
   readonly warnings: readonly string[];
-  /** Formats each problem as `path:line: key: message`, sorted by line number. */
+  /** Formats each problem as `path:line: sentences`, sorted by line number. */
   explain(problems: readonly ConfigMistake[]): readonly string[];
 }
 
@@ -56,7 +56,7 @@ export async function parseFile(
   const explain = (problems: readonly ConfigMistake[]) => {
     const lineProblems = problems.map(({ keys, message }) => ({
       line: lineOf(keys),
-      message: `${keys.join(".") || "file"}: ${message}`,
+      message: mistakeLine({ place: keys.map(String), detail: message }, "The file"),
     }));
     return prepareLines(
       lineProblems.sort((left, right) => left.line - right.line).map(withLocation),

@@ -407,8 +407,8 @@ export const ruleSettings = v.pipe(
     },
     typed(
       "rule-without-condition",
-      'a rule with a condition. An alert needs "kind", "door" or "window", but a rule that only ' +
-        'switches a device can also use "while", "hours" or "days" alone',
+      'a rule with a condition, such as "kind", "door" or "window". If the rule doesn\'t raise ' +
+        'an alert, "while", "hours" or "days" is enough',
     ),
   ),
   v.check(

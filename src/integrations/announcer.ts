@@ -175,7 +175,7 @@ export class Announcer implements Service {
 
       const count = announced.filter((topic) => !isReminderMark(topic)).length;
       const active = `${count} active notification${count === 1 ? "" : "s"}`;
-      const working = `${isUsed ? "in use" : "not used yet"}, ${active}`;
+      const working = isUsed || count > 0 ? `in use, ${active}` : "not used yet";
       const name = recipient === undefined ? notifier.name : `${notifier.name} to ${recipient}`;
       return { system: "notifications", name, detail: attempts.describe(working) };
     });

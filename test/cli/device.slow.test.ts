@@ -120,15 +120,11 @@ test("the error for a mistyped device command suggests a correction or the allow
     ["show dsk", 1, /no device "dsk"\. Did you mean "desk"\?/],
     ["remove attic", 1, /no device "attic"\. Choose from: desk\.$/m],
     ["add push --pi lap-pi", 1, /no Pi "lap-pi"\. Did you mean "lab-pi"\?/],
-    ["add bme28", 2, /platform: .*did you mean bme280\?/],
-    [
-      "add gpio pin=17 kind=motion invertd=yes",
-      2,
-      /invertd: this key is unknown\. Did you mean inverted/,
-    ],
-    ["add gpio pin=17", 2, /kind: this key is missing/],
+    ["add bme28", 2, /platform" .*Did you mean bme280\?/],
+    ["add gpio pin=17 kind=motion invertd=yes", 2, /invertd" is unknown\. Did you mean inverted/],
+    ["add gpio pin=17", 2, /kind" is missing/],
     ["add bme280 address=76", 2, /Write 0x76/],
-    ["add serial path=/etc/shadow", 2, /path: .* is not allowed/],
+    ["add serial path=/etc/shadow", 2, /path" can't be/],
     ["set desk room", 2, /KEY=VALUE/],
     ["set desk password=hush", 2, /Use --password/],
     ["calibrate desk --reference 400 --kind co2", 1, /"co2"\. Choose from: temperature/],
@@ -169,7 +165,7 @@ test("an export contains no secrets, and importing it again leaves the stored se
   assert.equal((await changes("other")).changes.length, 2);
   assert.match(
     (await importSettings(named)).stderr,
-    /yaml:3: devices\.heater-\w+\.password_env: SECRET is/,
+    /yaml:3: The setting "devices\.heater-\w+\.password_env" isn't valid\. SECRET is/,
   );
 });
 
@@ -196,7 +192,10 @@ test("a room's calendar is tested when it is set, and is exported without its UR
   }
 
   await output("rooms set lab --no-calendar");
-  assert.match((await importSettings(text)).stderr, /yaml:\d+: rooms\.lab\.calendar: .*secret/);
+  assert.match(
+    (await importSettings(text)).stderr,
+    /yaml:\d+: The setting "rooms\.lab\.calendar" .*secret/,
+  );
 });
 
 test("commands change one field of a device, a host or the working hours, and keep the rest", async () => {
@@ -215,7 +214,10 @@ test("commands change one field of a device, a host or the working hours, and ke
   assert.deepEqual([name, watched], ["Copier", undefined]);
 
   await output("thermostats set lab hours mon closed");
-  assert.match(await output("thermostats set lab hours tue closed"), /mon, tue, sat, sun closed/);
+  assert.match(
+    await output("thermostats set lab hours tue closed"),
+    /closed on Monday, Tuesday, Saturday and Sunday/,
+  );
 });
 
 test("settings test finds a destination by its type, unless several have that type", async () => {
@@ -251,26 +253,30 @@ devices:
 `);
   assert.equal(code, 78);
   for (const expected of [
-    /:2: devises: this key is unknown\. Did you mean devices\?/,
-    /:4: occupancy\.half_lfe: this key is unknown\. Did you mean half_life\?/,
-    /:6: rooms\.lab\.flor: this key is unknown\. Did you mean floor\?/,
-    /:8: rules\.0\.kind: "smell" is not allowed/,
-    /:11: devices\.a\.node: .*Did you mean "lab-pi"\?/,
-    /:17: devices\.b\.invertd: this key is unknown\. Did you mean inverted\?/,
-    /:18: devices\.c\.platform: this key is missing/,
+    /:2: The setting "devises" is unknown\. Did you mean devices\?/,
+    /:4: The setting "occupancy\.half_lfe" is unknown\. Did you mean half_life\?/,
+    /:6: The setting "rooms\.lab\.flor" is unknown\. Did you mean floor\?/,
+    /:8: The setting "rules\.0\.kind" can't be "smell"\. It must/,
+    /:11: The setting "devices\.a\.node" .*Did you mean "lab-pi"\?/,
+    /:17: The setting "devices\.b\.invertd" is unknown\. Did you mean inverted\?/,
+    /:18: The setting "devices\.c\.platform" is missing/,
   ]) {
     assert.match(stderr, expected);
   }
 
   const door = "{ platform: gpio, node: lab-pi, pin: 17, kind: motion }";
   const twice = `devices:\n  a: ${door}\n  b: ${door}`;
-  assertFailed(await importSettings(twice), 78, /:3: devices\.b\.pin: .*GPIO17/);
-  assertFailed(await importSettings("mqtt:\n  url: broker"), 78, /:2: mqtt\.url: .*mqtt:\/\//);
+  assertFailed(await importSettings(twice), 78, /:3: The setting "devices\.b\.pin" .*GPIO17/);
+  assertFailed(
+    await importSettings("mqtt:\n  url: broker"),
+    78,
+    /:2: The setting "mqtt\.url" .*mqtt:\/\//,
+  );
   const chosen = `rooms:\n  lab: { sensors: { temperature: ${await idOf("desk")}x } }`;
   assertFailed(
     await importSettings(chosen),
     78,
-    /:2: rooms\.lab\.sensors\.temperature: .*"desk-\w+"\?/,
+    /:2: The setting "rooms\.lab\.sensors\.temperature" .*"desk-\w+"\?/,
   );
 
   assert.equal(await output("settings export"), before);

@@ -171,10 +171,13 @@ test("Ctrl-C also ends a node that is still starting", async (context) => {
 const invalidConfigs: readonly (readonly [yaml: string, expected: RegExp])[] = [
   [
     "node:\n  nam: x\n",
-    /watercooler\.yaml:2: node\.nam: this key is unknown\. Did you mean name\?/,
+    /watercooler\.yaml:2: The setting "node\.nam" is unknown\. Did you mean name\?/,
   ],
-  ["mesh:\n  listen: 7946\n", /watercooler\.yaml:2: mesh\.listen: 7946 .*host:port/],
-  ["node:\n  roooom:\n", /watercooler\.yaml:2: node\.roooom: this key is unknown/],
+  [
+    "mesh:\n  listen: 7946\n",
+    /watercooler\.yaml:2: The setting "mesh\.listen" can't be 7946\. .*host:port/,
+  ],
+  ["node:\n  roooom:\n", /watercooler\.yaml:2: The setting "node\.roooom" is unknown/],
   ["neighbours:\n\tkeep: 24h\n", /watercooler\.yaml:2: .*Tabs are not allowed/],
   ["node: {name: a}\nnode: {name: b}\n", /watercooler\.yaml:2: .*keys must be unique/],
 ];

@@ -23,41 +23,53 @@ async function problems(text: string): Promise<readonly string[]> {
 }
 
 const mistakes: readonly (readonly [text: string, ...says: RegExp[]])[] = [
-  ["node: { nam: x }", /^w\.yaml:1: node\.nam: this key is unknown\. Did you mean name\?$/],
+  ["node: { nam: x }", /^w\.yaml:1: The setting "node\.nam" is unknown\. Did you mean name\?$/],
   [
     "node: { zz: 1 }",
-    /^w\.yaml:1: node\.zz: this key is unknown\. The valid keys here are name, room, floor, building\.$/,
+    /^w\.yaml:1: The setting "node\.zz" is unknown\. The valid keys here are name, room, floor, building\.$/,
   ],
-  ["a: 1\nb: 2", /^w\.yaml:1: a: this key is unknown/, /^w\.yaml:2: b: this key is unknown/],
-  ["neighbours:\n  read: 500", /^w\.yaml:2: neighbours\.read: 500 .*true or false$/],
-  ["neighbours:\n  leases: [/tmp/leases]", /^w\.yaml:2: neighbours\.leases: this key is unknown/],
-  ["mesh:\n  listen: 7946", /^w\.yaml:2: mesh\.listen: 7946 .*host:port/],
-  ["mesh:\n  listen: ''", /^w\.yaml:2: mesh\.listen: "" .*host:port/],
-  ["api:\n  listen: 0.0.0.0:99999", /^w\.yaml:2: api\.listen: .*or "" to turn it off$/],
-  ["mesh:\n  discovery: autto", /^w\.yaml:2: mesh\.discovery: .*did you mean auto\?$/],
-  ["mesh:\n  peers: [pi]", /^w\.yaml:2: mesh\.peers\.0: "pi" .*host:port/],
+  ["a: 1\nb: 2", /^w\.yaml:1: The setting "a" is unknown/, /^w\.yaml:2: b: this key is unknown/],
+  [
+    "neighbours:\n  read: 500",
+    /^w\.yaml:2: The setting "neighbours\.read" can't be 500\. .*true or false\.$/,
+  ],
+  [
+    "neighbours:\n  leases: [/tmp/leases]",
+    /^w\.yaml:2: The setting "neighbours\.leases" is unknown/,
+  ],
+  ["mesh:\n  listen: 7946", /^w\.yaml:2: The setting "mesh\.listen" can't be 7946\. .*host:port/],
+  ["mesh:\n  listen: ''", /^w\.yaml:2: The setting "mesh\.listen" can't be ""\. .*host:port/],
+  [
+    "api:\n  listen: 0.0.0.0:99999",
+    /^w\.yaml:2: The setting "api\.listen" .*or "" to turn it off\.$/,
+  ],
+  ["mesh:\n  discovery: autto", /^w\.yaml:2: The setting "mesh\.discovery" .*Did you mean auto\?$/],
+  ["mesh:\n  peers: [pi]", /^w\.yaml:2: The setting "mesh\.peers\.0" can't be "pi"\. .*host:port/],
   [
     "node: { name: a }\nrules: []\nhistory:\n  keep: all\n  hours: 5y",
-    /^w\.yaml:2: rules: .* whole office, .* with "watercooler settings"/,
-    /^w\.yaml:5: history\.hours: this setting applies to the whole office/,
+    /^w\.yaml:2: The setting "rules" .* whole office, .* with "watercooler settings"/,
+    /^w\.yaml:5: The setting "history\.hours" applies to the whole office/,
   ],
   [
     "node:\n  roooom:\nsensores:",
-    /^w\.yaml:2: node\.roooom: this key is unknown\. Did you mean room\?$/,
-    /^w\.yaml:3: sensores: this key is unknown/,
+    /^w\.yaml:2: The setting "node\.roooom" is unknown\. Did you mean room\?$/,
+    /^w\.yaml:3: The setting "sensores" is unknown/,
   ],
   [
     "api:\n  https:\n    key_file: a\n    certificate_file: b\n    lsten:",
-    /^w\.yaml:5: api\.https\.lsten: this key is unknown\. Did you mean listen/,
+    /^w\.yaml:5: The setting "api\.https\.lsten" is unknown\. Did you mean listen/,
   ],
   [
     "sensors:\nactuators: []",
-    /^w\.yaml:1: sensors: this key is unknown/,
-    /^w\.yaml:2: actuators: this key is unknown/,
+    /^w\.yaml:1: The setting "sensors" is unknown/,
+    /^w\.yaml:2: The setting "actuators" is unknown/,
   ],
-  ["hello", /^w\.yaml:1: file: expected "key: value" pairs, with any of these keys: node, data/],
-  ["- 1", /^w\.yaml:1: file: a list is not allowed/],
-  ["node:\n  name: 12", /^w\.yaml:2: node\.name: 12 .*in quotes/],
+  [
+    "hello",
+    /^w\.yaml:1: The file must contain "key: value" pairs, with any of these keys: node, data/,
+  ],
+  ["- 1", /^w\.yaml:1: The file can't be a list/],
+  ["node:\n  name: 12", /^w\.yaml:2: The setting "node\.name" can't be 12\. .*in quotes/],
   ["node: {name: a}\nnode: {name: b}", /^w\.yaml:2: invalid YAML: Map keys must be unique$/],
   ['a: 1\n1: 2\n"1": 3', /^w\.yaml:3: invalid YAML: Map keys must be unique$/],
   ["a:\n\t- b", /^w\.yaml:2: invalid YAML: Tabs are not allowed/],
@@ -89,7 +101,7 @@ for (const [text, ...patterns] of mistakes) {
 }
 
 const warningCases: readonly (readonly [text: string, says: RegExp])[] = [
-  ["node:\n  name:\n  room: a", /^w\.yaml:2: node\.name: this key has no value/],
+  ["node:\n  name:\n  room: a", /^w\.yaml:2: The setting "node\.name" has no value/],
   [
     "node:\n  name: a\n  room: a #1b",
     /^w\.yaml:3: column 9: everything after # is read as a comment/,

@@ -103,7 +103,52 @@ export function reasonOfIssue(issue: BaseIssue<unknown>, allowed?: string): Mist
   return allowed === undefined ? found : { ...found, figures: { ...found.figures, allowed } };
 }
 
-/** Formats a mistake as one line, such as `offsets.temperature: it must be a number`. */
-export function mistakeLine({ place, detail }: InputMistake): string {
-  return place.length === 0 ? detail : `${place.join(".")}: ${detail}`;
+/** Matches an ID such as `rule-x7k2`, or such as `mybo81bj-m0r` from version 0.5.0. */
+export const GENERATED_RULE_ID = /^rule-|^[m-p][a-z\d]{7}-[a-z\d]{3}$/;
+
+/**
+ * A `detail` is written to stand next to its field, so it only says "it" or "this key". Each row
+ * has such an opening, and the words that replace it after the field's name. The first match wins.
+ */
+const OPENINGS: readonly (readonly [opening: RegExp, predicate: string])[] = [
+  [/^it must be a rule with /, "must have "],
+  [/^it must be a rule that doesn't /, "can't "],
+  [/^this key is missing: it /, "is missing. It "],
+  [/^this value is not allowed: it /, ""],
+  [/^(.+) is not allowed: it /, "can't be $1. It "],
+  [/^expected /, "must contain "],
+  [/^(?:it|[Tt]his (?:key|setting|value)) /, ""],
+];
+
+/**
+ * Formats a mistake as complete sentences, such as `The setting "pin" must be a number.` If the
+ * mistake has no place, the sentence is about `whole`.
+ */
+export function mistakeLine({ place, detail }: InputMistake, whole = "The value"): string {
+  const subject = place.length === 0 ? whole : describePlace(place);
+  const text = detail.replace("; did you mean ", ". Did you mean ").replace("; write ", ". Write ");
+
+  for (const [opening, predicate] of OPENINGS) {
+    if (opening.test(text)) return toSentence(`${subject} ${text.replace(opening, predicate)}`);
+  }
+
+  return place.length === 0 ? toSentence(text) : `${subject} isn't valid. ${toSentence(text)}`;
+}
+
+/** Names a place at the start of a sentence, without the ID of a rule or destination. */
+function describePlace(place: readonly string[]): string {
+  const [section, id, ...rest] = place;
+  const describeWithin = (owner: string) =>
+    rest.length === 0 ? owner : `${owner}'s setting "${rest.join(".")}"`;
+
+  if (section === "rules" && GENERATED_RULE_ID.test(id ?? "")) return describeWithin("The rule");
+  if (section === "notifications" && id !== undefined) return describeWithin("The destination");
+
+  return `The setting "${place.join(".")}"`;
+}
+
+/** Adds a missing full stop, and capitalises the first word unless it is a key or a path. */
+export function toSentence(text: string): string {
+  const capitalised = text.replace(/^[a-z](?=[a-z']* )/, (letter) => letter.toUpperCase());
+  return /[.?!]$/.test(capitalised) ? capitalised : `${capitalised}.`;
 }

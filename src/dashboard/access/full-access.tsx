@@ -153,7 +153,8 @@ function ItemText({ item }: { readonly item: Item }) {
   const { kind, id, name, role, address, created_at, created_by, password_set_by } = item;
 
   const describeGrantor = ({ name, is_removed, token }: NonNullable<Item["created_by"]>) => {
-    const person = is_removed ? t("review.removed", { name }) : name;
+    const shown = name === "root" ? t("commandLineUser") : name;
+    const person = is_removed ? t("review.removed", { name }) : shown;
     return token === undefined ? person : t("review.withToken", { name: person, token });
   };
   const origin = kind === "pi" ? "review.joined" : "review.created";

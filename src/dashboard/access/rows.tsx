@@ -31,7 +31,7 @@ export function useLastColumns<T extends Created>(
     {
       key: "creator",
       title: t("columns.creator"),
-      cell: (row) => row.created_by.name,
+      cell: ({ created_by: { name } }) => (name === "root" ? t("commandLineUser") : name),
       sortValue: (row) => row.created_by.name,
       onPhone: "labelled",
     },

@@ -21,7 +21,7 @@ import type { NodeId } from "#base/id";
 import { oncePer } from "#base/once-per";
 import { err, ok, type Result } from "#base/result";
 import type { WriteRefusal } from "#base/service";
-import { type InputMistake, mistakeOf, reason } from "#base/settings/mistake";
+import { type InputMistake, mistakeLine, mistakeOf, reason } from "#base/settings/mistake";
 import { valueAt } from "#base/settings/values";
 import { parseJson } from "#base/text/json";
 import type { Millis } from "#base/time/time";
@@ -627,5 +627,6 @@ function invalid(
   known: Partial<InputMistake> = {},
 ): WriteRefusal {
   const place = [...entryKey.split("/"), ...(known.place ?? [])];
-  return { status: 422, detail: `${entryKey}: ${detail}`, errors: [{ detail, ...known, place }] };
+  const line = mistakeLine({ place: [], detail, ...known });
+  return { status: 422, detail: line, errors: [{ detail, ...known, place }] };
 }

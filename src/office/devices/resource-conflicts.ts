@@ -64,7 +64,7 @@ export function checkDeviceChanges(changes: readonly Change[], replica: Replica)
 
 function refuseDevice(status: number, id: string, mistake: InputMistake): Refused {
   const errors = [{ ...mistake, place: [deviceTable.name, id, ...mistake.place] }];
-  const text = `${deviceTable.entryKey(id)}: ${mistakeLine(mistake)}`;
+  const text = mistakeLine(mistake);
   const why = refusal("device-unusable", { reason: diagnosisOf(mistake) });
   return new Refused(
     status,

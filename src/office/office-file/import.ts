@@ -350,7 +350,7 @@ export function rethrowWithKeysOfFile(error: unknown): never {
 }
 
 function refuseFile(status: number, mistakes: readonly InputMistake[]): Refused {
-  const [first = ""] = mistakes.map(mistakeLine);
+  const [first = ""] = mistakes.map((mistake) => mistakeLine(mistake, "The file"));
   const why = refusal("file-invalid", { error: first });
   return new Refused(status, why, mistakes.slice(0, MISTAKES_MAX));
 }

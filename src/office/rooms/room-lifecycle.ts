@@ -101,14 +101,21 @@ export function checkEmpty(room: string, rooms: KnownRooms): void {
   if (inside.length === 0) return;
 
   const named = inside.slice(0, NAMED_MAX);
-  const names = named.map(({ name }) => `"${name}"`).join(", ");
-  const more = inside.length > NAMED_MAX ? ", …" : "";
-  const code = inside.length === 1 ? "room-has-item" : "room-has-items";
+  const names = named.map(({ name }) => `"${name}"`);
   throw new Refused(
     409,
-    refusal(code, { room: rooms.nameOf(room), names: names + more }),
+    explainContents(rooms.nameOf(room), names, inside.length),
     named.map(({ table, id, name }) => ({ place: [table, id], detail: name })),
   );
+}
+
+/** Says that a room contains `count` Pis and devices, of which `names` are the first few. */
+function explainContents(room: string, names: readonly string[], count: number) {
+  if (count === 1) return refusal("room-has-item", { room, names: names.join() });
+  if (count > names.length) return refusal("room-has-more", { room, names: names.join(", ") });
+
+  const last = names.at(-1) ?? "";
+  return refusal("room-has-items", { room, names: names.slice(0, -1).join(", "), last });
 }
 
 /** Throws `Refused` with 409 if another room has the same name and may be in the same place. */

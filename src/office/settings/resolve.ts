@@ -136,7 +136,10 @@ function explainUnknownKey(key: string): string {
     );
   }
 
-  const near = nearest(key, [...SCHEMA_BY_KEY.keys()]);
+  const near = nearest(
+    key,
+    [...SCHEMA_BY_KEY.keys()].filter((other) => other !== section),
+  );
   const belongsInFile = Object.hasOwn(fileSchema.entries, section) && (rest.length === 0 || !near);
   if (belongsInFile)
     return "This setting belongs in the watercooler.yaml file of each Pi that needs it.";
@@ -290,7 +293,8 @@ function applyOfficeSettings<R extends Rule>(rule: R, { office }: OfficeSettings
 
 /** Returns the first few problems without duplicates, which arise from keys that fail together. */
 export function firstProblems(problems: readonly InputMistake[]): readonly InputMistake[] {
-  return [...new Map(problems.map((problem) => [mistakeLine(problem), problem])).values()].slice(
+  const keyOf = ({ place, detail }: InputMistake) => JSON.stringify([place, detail]);
+  return [...new Map(problems.map((problem) => [keyOf(problem), problem])).values()].slice(
     0,
     PROBLEMS_MAX,
   );
@@ -298,7 +302,9 @@ export function firstProblems(problems: readonly InputMistake[]): readonly Input
 
 /** Formats the first few problems as one line. */
 export function problemsText(problems: readonly InputMistake[]): string {
-  return firstProblems(problems).map(mistakeLine).join("; ");
+  return firstProblems(problems)
+    .map((problem) => mistakeLine(problem))
+    .join(" ");
 }
 
 /** More problems than this don't fit on a screen. */

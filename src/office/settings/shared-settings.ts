@@ -93,8 +93,8 @@ export class SharedSettings implements Service {
     const [first] = problems;
     if (first === undefined) return ok(parsed as Rule);
 
-    // Replace the made-up key `rules.rule` at the start of the path with just "rule".
-    const line = mistakeLine({ ...first, place: ["rule", ...first.place.slice(2)] });
+    // Leave out the made-up key `rules.rule` at the start of the path.
+    const line = mistakeLine({ ...first, place: first.place.slice(2) }, "The rule");
     return err({ status: 422, detail: line });
   }
 

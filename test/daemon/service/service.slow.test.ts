@@ -115,7 +115,7 @@ test("the service reports its state to systemd, and reloads its configuration", 
     writeFileSync(node.config, "node:\n  rom: cellar\n");
     await node.reload();
 
-    const problem = /watercooler\.yaml:2: node\.rom: /;
+    const problem = /watercooler\.yaml:2: The setting "node\.rom" /;
     assert.match(node.status, problem);
     assert.match(node.log, problem);
     assert.equal(node.api, api);

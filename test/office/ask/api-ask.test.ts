@@ -52,11 +52,15 @@ test("the page's language and temperature unit apply unless the question implies
   assert.equal(await answer("q=temp&language=pt&temperature_unit=C"), "Kitchen: 21,5 graus.");
   assert.equal(await answer("q=temp&temperature_unit=F"), "Kitchen: 70.7 degrees Fahrenheit.");
   assert.equal(await answer("q=how+warm+is+it&language=pt"), "Kitchen: 21.5 degrees.");
-  assertProblem(await ask(port, "/v1/ask?q=temp&language=xx"), 400, /language: Use en or pt/);
+  assertProblem(
+    await ask(port, "/v1/ask?q=temp&language=xx"),
+    400,
+    /"language" isn't valid\. Use en or pt/,
+  );
   assertProblem(
     await ask(port, "/v1/ask?q=temp&temperature_unit=K"),
     400,
-    /temperature_unit: Use C or F/,
+    /"temperature_unit" isn't valid\. Use C or F/,
   );
 });
 

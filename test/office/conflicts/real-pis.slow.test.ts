@@ -57,7 +57,7 @@ test("neither a partial import nor a deleted plug starts a heater", async (conte
   const fields = ["room: # later", "max_run_time: null", "min_run_time: 1min"];
   writeFileSync(file, `devices:\n  ${lab.id}:\n    ${fields.join("\n    ")}\n`);
   const { stdout, stderr } = await pi.cli("settings", "import", file);
-  assert.match(stderr, /room: this key has no value/);
+  assert.match(stderr, /room" has no value/);
   assert.deepEqual(stdout.trimEnd().split("\n"), [
     `set devices.${lab.id}`,
     '  max_run_time: "2h" -> (not set)',

@@ -51,7 +51,10 @@ test("people see on every node why a heater is on, and switch it only with permi
   const reading = { sensor: "box", kind: "temperature", value: 19.4 };
   assert.equal(await lab.write("POST", "/v1/readings", reading), 202);
   const set = async (...words: string[]) => (await cli("thermostats", "set", ...words)).stdout;
-  assert.match(await set("lab", "hours", "mon-sun", "00:00-24:00"), /room's hours .*sun 00:00-24/);
+  assert.match(
+    await set("lab", "hours", "mon-sun", "00:00-24:00"),
+    /room's hours .*00:00-24:00 from Monday to Sunday/,
+  );
   assert.match(await set("lab", "comfort", "21"), /To turn it on, run: .* mode heat/);
   assert.match(
     await set("lab", "mode", "heat"),
@@ -132,7 +135,7 @@ test("people see on every node why a heater is on, and switch it only with permi
     "lab",
     "kind: temperature, blow: 20, switch: light",
   );
-  assertFailed(typo, 1, /^watercooler: rule\.blow: this key is unknown\. Did you mean below\?$/m);
+  assertFailed(typo, 1, /^watercooler: The setting "blow" is unknown\. Did you mean below\?$/m);
 
   const tried = await cli(
     "actuators",

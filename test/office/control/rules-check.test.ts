@@ -40,7 +40,7 @@ test("a rule for a heater is refused, or reported as ignored if the heater is ad
   assert.deepEqual(await problemWith(pi, { switch: "heater" }), [
     fault("rule-ignored", { device: "heater" }),
   ]);
-  await assert.rejects(problemWith(pi, { below: 8 }), /rules\.cold\.switch: .*thermostat/);
+  await assert.rejects(problemWith(pi, { below: 8 }), /rules\.cold\.switch" .*thermostat/);
   await pi.setOffice({ rules: { cold: null } });
 });
 

@@ -61,11 +61,19 @@ test("two devices can't share a pin, an address, a serial port or a plug's relay
   const port = { platform: "serial", path: "/dev/ttyACM0" };
   const input = (channel: number) => ({ platform: "ads1115", channel });
   const cases: readonly (readonly [RegExp, ...object[]])[] = [
-    [/^device\/b: pin_inside: "a" already uses GPIO17\./, MOTION, { ...DOOR, pin_inside: 17 }],
-    [/pin: "a" already uses GPIO17\./, MOTION, { ...RELAY, pin: 17, chip: "pinctrl-rp1" }],
+    [
+      /^The setting "pin_inside" isn't valid\. "a" already uses GPIO17\./,
+      MOTION,
+      { ...DOOR, pin_inside: 17 },
+    ],
+    [
+      /pin" isn't valid\. "a" already uses GPIO17\./,
+      MOTION,
+      { ...RELAY, pin: 17, chip: "pinctrl-rp1" },
+    ],
     [/^none$/, MOTION, { ...MOTION, chip: "other" }],
     [/^none$/, MOTION, { ...MOTION, pi: hall.host.id }],
-    [/pin_inside: Each beam/, { ...DOOR, pin_inside: 27 }],
+    [/pin_inside" isn't valid\. Each beam/, { ...DOOR, pin_inside: 27 }],
     [
       /"a" already uses the address 0x76 on I2C bus 1/,
       { platform: "bme280" },
@@ -73,17 +81,30 @@ test("two devices can't share a pin, an address, a serial port or a plug's relay
     ],
     [/^none$/, { platform: "bme280" }, { platform: "bme280", address: "0x77" }],
     [/^none$/, input(0), input(1)],
-    [/channel: "b" already uses input 1 of the address 0x48/, input(0), input(1), input(1)],
+    [
+      /channel" isn't valid\. "b" already uses input 1 of the address 0x48/,
+      input(0),
+      input(1),
+      input(1),
+    ],
     [/"a" already uses the address 0x48/, input(0), { platform: "sht3x", address: 0x48 }],
-    [/path: "a" already uses \/dev\/ttyACM0/, port, port],
-    [/address: "a" already uses relay 0 of 192.0.2.50/, PLUG, { ...PLUG, pi: hall.host.id }],
-    [/address: "a" already uses/, { ...PLUG, mac: MAC }, PLUG],
-    [/mac: "a"/, { ...PLUG, mac: MAC }, { ...PLUG, mac: MAC.toUpperCase(), address: "other" }],
+    [/path" isn't valid\. "a" already uses \/dev\/ttyACM0/, port, port],
+    [
+      /address" isn't valid\. "a" already uses relay 0 of 192.0.2.50/,
+      PLUG,
+      { ...PLUG, pi: hall.host.id },
+    ],
+    [/address" isn't valid\. "a" already uses/, { ...PLUG, mac: MAC }, PLUG],
+    [
+      /mac" isn't valid\. "a"/,
+      { ...PLUG, mac: MAC },
+      { ...PLUG, mac: MAC.toUpperCase(), address: "other" },
+    ],
     [/^none$/, PLUG, { ...PLUG, channel: 1 }],
     [/^none$/, { ...PLUG, mac: MAC }, { ...PLUG, mac: OTHER_MAC }],
-    [/off_code: /, { platform: "ir", kind: "cooling", on_code: "nec:0x1", off_code: "nec:0x1" }],
+    [/off_code" /, { platform: "ir", kind: "cooling", on_code: "nec:0x1", off_code: "nec:0x1" }],
     [
-      /off_code: Both codes come from the same button/,
+      /off_code" isn't valid\. Both codes come from the same button/,
       {
         platform: "ir",
         kind: "cooling",
@@ -91,7 +112,10 @@ test("two devices can't share a pin, an address, a serial port or a plug's relay
         off_code: "+9020 -4480 +570",
       },
     ],
-    [/^device\/a: node: The office has no Pi with this ID/, { ...MOTION, pi: EXAMPLE_KEY }],
+    [
+      /^The setting "node" isn't valid\. The office has no Pi with this ID/,
+      { ...MOTION, pi: EXAMPLE_KEY },
+    ],
   ];
 
   for (const [expected, ...devices] of cases) assert.match(refusal(lab, ...devices), expected);
@@ -101,13 +125,21 @@ test("a pin that the header lacks, or that a bus needs, is refused", async (cont
   const { lab } = await twoPis(context);
   const console = { platform: "serial", path: "/dev/serial0" };
   const cases: readonly (readonly [RegExp, ...object[]])[] = [
-    [/pin: "a" already uses GPIO2/, { platform: "bme280" }, { ...RELAY, pin: 2, inverted: true }],
-    [/pin: "a" already uses GPIO4/, { platform: "w1" }, { ...RELAY, pin: 4, inverted: true }],
+    [
+      /pin" isn't valid\. "a" already uses GPIO2/,
+      { platform: "bme280" },
+      { ...RELAY, pin: 2, inverted: true },
+    ],
+    [
+      /pin" isn't valid\. "a" already uses GPIO4/,
+      { platform: "w1" },
+      { ...RELAY, pin: 4, inverted: true },
+    ],
     [/"a" already uses GPIO15/, { ...MOTION, pin: 15 }, console],
     [/^none$/, { platform: "bme280", i2c_bus: 3 }, { ...MOTION, pin: 2 }],
-    [/pin: The Pi's header has no GPIO40/, { ...RELAY, pin: 40 }],
+    [/pin" isn't valid\. The Pi's header has no GPIO40/, { ...RELAY, pin: 40 }],
     [/^none$/, { ...RELAY, pin: 40, chip: "other" }],
-    [/pin: GPIO0 is reserved for the Pi itself/, { ...MOTION, pin: 0 }],
+    [/pin" isn't valid\. GPIO0 is reserved for the Pi itself/, { ...MOTION, pin: 0 }],
   ];
 
   for (const [expected, ...devices] of cases) assert.match(refusal(lab, ...devices), expected);

@@ -16,7 +16,7 @@ async function problem(text: string): Promise<string> {
   const changes = devicesOf({ id: EXAMPLE_KEY, name: "pi" }, { sensors: parse(text) });
   for (const { key, value } of changes) {
     const parsed = deviceTable.parse(key, JSON.stringify(value));
-    if (!parsed.ok) return parsed.error.detail.slice(`${key}: `.length);
+    if (!parsed.ok) return parsed.error.detail;
   }
   return "none";
 }
@@ -89,29 +89,41 @@ test("individual kinds of reading can be turned off for a chip", async () => {
   const chip = "platform: scd4x, name: a";
   const [sensor] = await sensorsOf(`  - { ${chip}, temperature: no, humidity: false, co2: yes }`);
   assert.deepEqual([sensor?.leftOut, sensor?.filters], [["temperature", "humidity"], {}]);
-  assert.match(await problem(`  - { ${chip}, co2: { filter: [] } }`), /co2\.filter: .*filters\?/);
-  assert.match(await problem(`  - { ${chip}, co2: 5 }`), /co2: .*any of these keys: filters/);
+  assert.match(await problem(`  - { ${chip}, co2: { filter: [] } }`), /co2\.filter" .*filters\?/);
+  assert.match(await problem(`  - { ${chip}, co2: 5 }`), /co2" .*any of these keys: filters/);
 });
 
 test("the error of an invalid value says what is allowed", async () => {
   const cases: readonly (readonly [string, RegExp])[] = [
-    ["{ platform: bme28, name: a }", /^platform: .*mean bme280/],
+    ["{ platform: bme28, name: a }", /^The setting "platform" .*mean bme280/],
     ["{ platform: DHT22, name: a }", /add dtoverlay=dht11,gpiopin=22 to/],
-    ["{ platform: SHT41, name: a }", /; for SHT41, use sht4x$/],
-    ["{ platform: sonoff, name: a }", /; for sonoff, use tasmota$/],
-    ["{ name: a }", /^platform: /],
-    ["{ platform: bme280, name: a, address: 0x90 }", /^address: .*from 0x08 to 0x77$/],
+    ["{ platform: SHT41, name: a }", /; for SHT41, use sht4x\.$/],
+    ["{ platform: sonoff, name: a }", /; for sonoff, use tasmota\.$/],
+    ["{ name: a }", /^The setting "platform" /],
+    [
+      "{ platform: bme280, name: a, address: 0x90 }",
+      /^The setting "address" .*from 0x08 to 0x77\.$/,
+    ],
     ["{ platform: push, name: a, temperature: { filters: [{ ofset: 1 }] } }", /mean offset\?$/],
-    ["{ platform: push, name: a, offsets: { temprature: 1 } }", /^offsets\.temprature: /],
-    ["{ platform: push, name: a, offsets: { temperature: 46.5 } }", /^offsets: .* 20 °C/],
-    ["{ platform: relay, name: a, kind: heatin, pin: 4 }", /did you mean heating/],
-    ["{ platform: relay, name: a, kind: heating }", /^pin: this key is missing/],
-    ["{ platform: ir, name: a, kind: cooling, on_code: 40bf }", /^on_code: .* such as nec:0x40bf/],
+    [
+      "{ platform: push, name: a, offsets: { temprature: 1 } }",
+      /^The setting "offsets\.temprature" /,
+    ],
+    [
+      "{ platform: push, name: a, offsets: { temperature: 46.5 } }",
+      /^The setting "offsets" .* 20 °C/,
+    ],
+    ["{ platform: relay, name: a, kind: heatin, pin: 4 }", /Did you mean heating/],
+    ["{ platform: relay, name: a, kind: heating }", /^The setting "pin" is missing/],
+    [
+      "{ platform: ir, name: a, kind: cooling, on_code: 40bf }",
+      /^The setting "on_code" .* such as nec:0x40bf/,
+    ],
     ['{ platform: shelly, name: a, kind: heating, address: "http://a/" }', /without http:/],
-    ["{ platform: ads1115, name: a, gain: 3.3 }", /gain: .*6\.144, 4\.096/],
-    ["{ platform: ads1115, name: a, channel: 4 }", /channel: .*from 0 to 3/],
-    ["{ platform: scd4x, name: a, altitude: 4000 }", /altitude: .*from 0 to 3000/],
-    ["{ platform: gpio, name: a, pin: 99, kind: motion }", /pin: .*from 0 to 53/],
+    ["{ platform: ads1115, name: a, gain: 3.3 }", /gain" .*6\.144, 4\.096/],
+    ["{ platform: ads1115, name: a, channel: 4 }", /channel" .*from 0 to 3/],
+    ["{ platform: scd4x, name: a, altitude: 4000 }", /altitude" .*from 0 to 3000/],
+    ["{ platform: gpio, name: a, pin: 99, kind: motion }", /pin" .*from 0 to 53/],
     ["{ platform: door_counter, name: a, pin_outside: 17 }", /pin_inside/],
     [
       '{ platform: w1, name: a, temperature: { filters: [ { calibrate_linear: ["1 -> 2"] } ] } }',

@@ -47,7 +47,7 @@ test("a script can add, change and delete a room, but a visitor can't delete one
 test("a room that contains a Pi or a device can't be deleted, and the error names them", async (context) => {
   const pi = await new MemoryOffice(context).add("lab-pi", "lab");
   await pi.change([sensorIn("lab", pi)]);
-  const refusal = { status: 409, message: /"Lab" still contains "lab-pi", "Air"/ };
+  const refusal = { status: 409, message: /"Lab" still contains "lab-pi" and "Air"/ };
   await assert.rejects(pi.call("DELETE /v1/rooms/lab"), refusal);
   await assert.rejects(pi.change([{ key: "room/lab", value: { deleted: true } }]), refusal);
 });

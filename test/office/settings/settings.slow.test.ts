@@ -57,7 +57,7 @@ test("two Pis merge concurrent changes, import 500 rules, and wipe a replaced se
   assert.equal((await lab.cli("settings", "import", file)).stdout, "There is nothing to change.\n");
 
   writeFileSync(file, `rules:\n${rules.join("").replaceAll("20", "21")}- { kind: smell }\n`);
-  assert.match((await lab.cli("settings", "import", file)).stderr, /"smell" is not allowed/);
+  assert.match((await lab.cli("settings", "import", file)).stderr, /can't be "smell"/);
   assert.doesNotMatch(JSON.stringify((await shown(lab))?.values), /"below":21/, "all or nothing");
   await office.agreed();
   assert.equal(

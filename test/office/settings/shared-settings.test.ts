@@ -100,7 +100,7 @@ test("settings that are valid alone but conflict after a merge are reported, and
   ]);
   assert.match(
     lab.view().refused[0]?.reason ?? "",
-    /influx: set either a bucket or a database, but not both/,
+    /influx" isn't valid\. Set either a bucket or a database, but not both/,
   );
 
   lab.set({ occupancy: { reset: "" } });
@@ -184,7 +184,7 @@ test("a URL that parsers read differently can't redirect a stored secret to anot
   pi.set({ mqtt: BROKER });
   // The MQTT client reads the first host, and `URL` the second.
   for (const url of ["mqtt://thief\\@broker.local", "mqtt://thief\t\\@broker.local"]) {
-    assert.match(pi.refusal({ mqtt: { url } }), /^mqtt\.url: /);
+    assert.match(pi.refusal({ mqtt: { url } }), /^The setting "mqtt\.url" /);
   }
 });
 

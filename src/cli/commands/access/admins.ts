@@ -4,7 +4,7 @@ import * as v from "valibot";
 import { administratorSchema, sessionSchema } from "#office/access/schemas";
 import { PASSWORD_LENGTH_MIN } from "#office/access/shared/passwords";
 import type { Cli } from "../../cli.ts";
-import { localTime, section } from "../../format.ts";
+import { describeCreator, localTime, section } from "../../format.ts";
 import { apiAction, apiCommand, type CommandFile } from "../../options.ts";
 import { confirm } from "../../prompt.ts";
 import { findByNameOrId } from "../devices/lookup.ts";
@@ -93,7 +93,7 @@ async function list(cli: Cli): Promise<void> {
   const table = cli.table(administrators, [
     { title: "NAME", cell: ({ name }) => name },
     { title: "ADDED", cell: ({ created_at }) => localTime(created_at) },
-    { title: "ADDED BY", cell: ({ created_by }) => created_by.name, dropRank: 1 },
+    { title: "ADDED BY", cell: ({ created_by }) => describeCreator(created_by.name), dropRank: 1 },
     { title: "ID", cell: ({ id }) => id, dropRank: 2 },
   ]);
   const none = 'There are no administrators yet. To add one, run "watercooler admins add NAME".\n';

@@ -11,7 +11,7 @@ import * as v from "valibot";
 import { ExitError } from "#base/exit";
 import { type FullAccessDocument, fullAccessSchema } from "#trust/members/schemas";
 import type { Cli } from "../../cli.ts";
-import { localTime, section } from "../../format.ts";
+import { describeCreator, localTime, section } from "../../format.ts";
 
 type Item = FullAccessDocument;
 
@@ -88,7 +88,7 @@ export function describeItem(item: Item): string {
 }
 
 function describeGrantor({ name, is_removed, token }: NonNullable<Item["created_by"]>): string {
-  const person = is_removed ? `${name} (removed)` : name;
+  const person = is_removed ? `${name} (removed)` : describeCreator(name);
   return token === undefined ? person : `${person} with the token "${token}"`;
 }
 

@@ -7,7 +7,7 @@ import { newTokenSchema, type TokenDocument, tokenSchema } from "#office/access/
 import { selfSchema } from "#office/status/schemas";
 import { lastingUrl } from "#office/status/shared/lasting-url";
 import type { Cli } from "../../cli.ts";
-import { localTime } from "../../format.ts";
+import { describeCreator, localTime } from "../../format.ts";
 import { apiAction, apiCommand, type CommandFile, expiryAfter } from "../../options.ts";
 import { qr } from "../../qr.ts";
 import { resolveTypedRoom, roomNames } from "../../room-names.ts";
@@ -58,7 +58,11 @@ async function list(cli: Cli): Promise<void> {
     { title: "ROLE", cell: ({ role }) => role },
     { title: "LIMITED TO", cell: limitOf },
     { title: "EXPIRES", cell: expiryCell },
-    { title: "CREATED BY", cell: ({ created_by }) => created_by.name, dropRank: 1 },
+    {
+      title: "CREATED BY",
+      cell: ({ created_by }) => describeCreator(created_by.name),
+      dropRank: 1,
+    },
     { title: "ID", cell: ({ id }) => id },
   ]);
   const none = 'There are no API tokens. To create one, see "watercooler tokens add --help".\n';

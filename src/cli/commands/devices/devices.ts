@@ -2,6 +2,7 @@
 // devices. The other subcommands are in `readings.ts` and `exclusions.ts`.
 
 import { EXIT, ExitError } from "#base/exit";
+import { mistakeLine } from "#base/settings/mistake";
 import { mappingOf, patchBetween, type Values, withValue } from "#base/settings/values";
 import { roomKey } from "#base/text/room-name";
 import { findProblems } from "#config/check";
@@ -246,7 +247,9 @@ function describeSave(id: string, name: string, stored: Values | undefined): str
 function checkSettings(settings: Values): void {
   const room = typeof settings.room === "string" && { room: roomKey(settings.room) };
   const problems = findProblems(deviceSchema, structuredClone({ ...settings, ...room }));
-  const lines = problems.map(({ keys, message }) => `${keys.join(".")}: ${message}`);
+  const lines = problems.map(({ keys, message }) =>
+    mistakeLine({ place: keys.map(String), detail: message }),
+  );
   if (lines.length > 0) throw new ExitError(EXIT.usage, lines.join("\n"));
 }
 

@@ -17,7 +17,7 @@ import {
 import { packageLine, releaseLine } from "#trust/members/shared/install-line";
 import type { Cli } from "../../cli.ts";
 import { addPlaceFilters, applyFilters, explainEmpty, type Filters } from "../../filters.ts";
-import { localTime } from "../../format.ts";
+import { describeCreator, localTime } from "../../format.ts";
 import {
   apiAction,
   apiCommand,
@@ -131,7 +131,7 @@ async function listCodes(cli: Cli): Promise<void> {
     { title: "USED", cell: ({ used, uses }) => `${used} of ${uses}` },
     { title: "STATE", cell: ({ state }) => state.replace("-", " ") },
     { title: "EXPIRES", cell: ({ expires_at }) => localTime(expires_at) },
-    { title: "CREATED BY", cell: ({ created_by }) => created_by.name },
+    { title: "CREATED BY", cell: ({ created_by }) => describeCreator(created_by.name) },
   ]);
   cli.report(
     codes,

@@ -100,7 +100,7 @@ BAD AIR is the time with CO₂ above ${limits.co2_ppm} ppm. WARM is the time abo
 COLD is the time below ${cold}. A room can have its own comfort range.
 The limits apply during working hours and whenever a room is in use.
 DATA is the share of the period that has readings. USE covers working hours only.
-(EMPTY) shows how much of the time in the previous column the room was empty.
+Each (EMPTY) column shows how many of the hours to its left the room was empty.
 An empty cell means that there is no data.
 `;
 }

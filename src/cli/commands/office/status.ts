@@ -119,13 +119,15 @@ function versionAndSyncText({ version }: SelfDocument, { digest }: MeshDocument)
 
 const SYSTEM_LABELS = {
   chat: "Chat",
-  notifications: "Notifications",
   mqtt: "MQTT",
   influx: "InfluxDB",
   heartbeat: "Heartbeat",
 };
 
 function integrationLine({ system, name, detail }: IntegrationDocument): string {
+  // A destination's name can have brackets of its own, as in "webhook (example.com)".
+  if (system === "notifications") return `Notifications via ${name}: ${detail}\n`;
+
   return `${SYSTEM_LABELS[system]} (${name}): ${detail}\n`;
 }
 

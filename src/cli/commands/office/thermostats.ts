@@ -5,7 +5,7 @@ import * as v from "valibot";
 import { EXIT, ExitError } from "#base/exit";
 import { groupBy } from "#base/group-by";
 import { type Degrees, differenceIn, differenceToCelsius } from "#base/language/degrees";
-import { WEEKDAYS, type WrittenHours } from "#base/time/week";
+import { WEEKDAYS, type Weekday, type WrittenHours } from "#base/time/week";
 import { PRESETS, THERMOSTAT_MODES } from "#config/shared/thermostat-modes";
 import { parseTarget } from "#office/rooms/shared/target-value";
 import {
@@ -147,14 +147,23 @@ async function listThermostats(cli: Cli, filters: Filters): Promise<void> {
   cli.report(thermostats, thermostats.length > 0 ? table : explainEmpty(filters, none));
 }
 
+/** Returns a phrase such as "from Monday to Friday" or "on Saturday and Sunday". */
+function describeDays(days: readonly Weekday[]): string {
+  const names = days.map((day) => day.charAt(0).toUpperCase() + day.slice(1));
+  const areConsecutive = WEEKDAYS.join().includes(days.join());
+  if (areConsecutive && days.length > 2) return `from ${names[0]} to ${names.at(-1)}`;
+
+  return `on ${new Intl.ListFormat("en-GB").format(names)}`;
+}
+
 export async function showThermostat(cli: Cli, room: string): Promise<void> {
   const thermostat = await fetchThermostat(cli, room);
   const degrees = await cli.degrees();
   const title = (await roomNames(cli))(thermostat.room);
 
   const days = [...groupBy(WEEKDAYS, (day) => thermostat.hours[day])].map(([hours, weekdays]) => {
-    const dayNames = weekdays.map((day) => day.slice(0, 3)).join(", ");
-    return `${dayNames} ${terminalFormats("LC_TIME").hours(hours)}`;
+    const dayNames = describeDays(weekdays);
+    return `${terminalFormats("LC_TIME").hours(hours)} ${dayNames}`;
   });
 
   const formatDegrees = (value: number) => quantity(value, "degC", degrees);
@@ -170,7 +179,7 @@ export async function showThermostat(cli: Cli, room: string): Promise<void> {
     `Mode: ${thermostat.mode}. Comfort temperature: ${formatDegrees(comfort)}${cooling}. ` +
     `Eco temperature: ${formatDegrees(thermostat.eco)}.${standby}\n` +
     `${thermostat.own_hours ? "This room's" : "The office's"} hours (${thermostat.time_zone}): ` +
-    `${days.join("; ")}\n`;
+    `${days.join("; ")}.\n`;
 
   const next = nextChangeLine(thermostat.next, degrees);
   cli.report(thermostat, thermostatText(thermostat, degrees, title) + next + settings);

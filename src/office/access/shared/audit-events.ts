@@ -6,6 +6,7 @@
 // are known. `words.reader.device(id)` looks up a name, and returns undefined if the device is
 // gone, whereas `words.device(id)` always returns a text. The same applies to Pis.
 
+import { GENERATED_RULE_ID } from "#base/settings/mistake";
 import { mappingOf } from "#base/settings/values";
 import { nameOfRoomKey, roomKey } from "#base/text/room-name";
 import { spanText } from "#base/time/duration";
@@ -385,9 +386,6 @@ function pi({ id, newFields, oldFields }: ParsedChange, words: Wording) {
   return phrases;
 }
 
-/** Matches an ID such as `rule-x7k2`, or such as `mybo81bj-m0r` from version 0.5.0. */
-const GENERATED_RULE_ID = /^rule-|^[m-p][a-z\d]{7}-[a-z\d]{3}$/;
-
 function setting(
   { key, deleted, before, newFields, oldFields }: ParsedChange,
   words: Wording,
@@ -413,6 +411,10 @@ function setting(
   if (section === "notifications" && field === "to" && (deleted || before === null)) {
     const destination = words.destination(deleted ? oldFields.value : newFields.value);
     return words.say(deleted ? "destination-removed" : "destination-added", { destination });
+  }
+  if (!deleted && typeof newFields.value === "boolean") {
+    const event = newFields.value ? "setting-on" : "setting-off";
+    return words.say(event, { setting: reader.setting(path) });
   }
   if (section !== "rules") {
     const figures = { setting: reader.setting(path), from, to };

@@ -47,6 +47,16 @@ export const answerReading: Answering<"reading"> = (view, phrasing, asked) => {
   const dangers = findDangers(view).filter(
     ({ figures }) => asksAboutComfort || figures.kind === kind,
   );
+
+  // A leak's alert says all that its reading would, so only add the wet rooms that have no alert.
+  const leaks = dangers.filter(({ figures }) => figures.kind === "leak");
+  if (kind === "leak" && leaks.length > 0) {
+    const others = freshReadings(view, kind)
+      .filter(({ room, value }) => value && !leaks.some((leak) => leak.room === room))
+      .map((reading) => valueLine(phrasing, reading));
+    return [...problemLines(view, phrasing, dangers), ...firstLines(phrasing, others)];
+  }
+
   // An answer such as "No room is hot" would contradict the alert, so it gives the values instead.
   const isContradicted =
     dangers.some(({ figures }) => figures.kind === kind) &&
@@ -419,7 +429,10 @@ function staleLine(view: AskView, phrasing: Phrasing, reading: ReadingView): Ans
     from !== undefined && from.state !== "online"
       ? phrasing.noData("offline", { ...slots, node: from.name, span: phrasing.span(from.ageMs) })
       : phrasing.noData("silentSensor", { ...slots, sensor: sensor.replace(`${from?.name}/`, "") });
-  const last = phrasing.text("lastValue", { value: phrasing.value(kind, value) });
+  const isState = kind === "motion" || kind === "contact" || kind === "leak";
+  const last = phrasing.text(isState ? "lastState" : "lastValue", {
+    value: phrasing.value(kind, value),
+  });
   return { text: `${why} ${last}`, ageMs, sources: [node] };
 }
 

@@ -38,7 +38,11 @@ export class SettingNames {
     const hasItemId = withoutItemId(path) !== path;
     const subsections = hasItemId ? [] : inner.slice(0, -1);
     const parents = [section, ...subsections.map((name) => `${section}.${name}`)];
-    return `${title} (${parents.map((parent) => this.title(parent)).join(", ")})`;
+    const sections = parents.map((parent) => this.title(parent)).join(", ");
+
+    // A section such as "Time zone, language and units" would only repeat the title.
+    const isRepeated = sections.toLowerCase().includes(this.title(path).toLowerCase());
+    return isRepeated ? title : `${title} (${sections})`;
   }
 
   /**
