@@ -215,7 +215,7 @@ test("each mistake in a configuration file is reported with its line and key", a
   const { code, stderr } = await run(["doctor", "config", config]);
   assert.equal(code, 78);
   assert.deepEqual(
-    [...stderr.matchAll(/watercooler\.yaml:(\d+): ([\w.]+):/g)].map(
+    [...stderr.matchAll(/watercooler\.yaml:(\d+): The setting "([\w.]+)"/g)].map(
       ([, line, key]) => `${line} ${key}`,
     ),
     ["1 msh", "3 node.nam", "4 node.rom"],

@@ -28,7 +28,11 @@ const mistakes: readonly (readonly [text: string, ...says: RegExp[]])[] = [
     "node: { zz: 1 }",
     /^w\.yaml:1: The setting "node\.zz" is unknown\. The valid keys here are name, room, floor, building\.$/,
   ],
-  ["a: 1\nb: 2", /^w\.yaml:1: The setting "a" is unknown/, /^w\.yaml:2: b: this key is unknown/],
+  [
+    "a: 1\nb: 2",
+    /^w\.yaml:1: The setting "a" is unknown/,
+    /^w\.yaml:2: The setting "b" is unknown/,
+  ],
   [
     "neighbours:\n  read: 500",
     /^w\.yaml:2: The setting "neighbours\.read" can't be 500\. .*true or false\.$/,
@@ -171,7 +175,7 @@ test("YAML aliases that expand exponentially are refused", async () => {
 
 test('built-in property names such as "constructor" are reported as unknown keys', async () => {
   for (const key of ["constructor", "__proto__", "toString"]) {
-    assert.match((await problems(`${key}: { a: 1 }`))[0] ?? "", /this key is unknown/, key);
+    assert.match((await problems(`${key}: { a: 1 }`))[0] ?? "", /" is unknown/, key);
   }
 });
 

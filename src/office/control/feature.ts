@@ -12,6 +12,7 @@
 import type { Change } from "#base/change";
 import { type Fault, fault } from "#base/problems/fault";
 import { mistakeAt, refusal } from "#base/problems/refusals";
+import { mistakeLine } from "#base/settings/mistake";
 import type { Rule } from "#config/shared/rule";
 import type { Feature, FeatureContext } from "#feature/feature";
 import { liveList } from "#feature/live-list";
@@ -110,9 +111,8 @@ function checkRules(changes: readonly Change[], { replica }: FeatureContext): vo
     const refuse = (code: "rule-device-has-thermostat" | "rule-device-deleted") => {
       const why = refusal(code, { device: id });
       const place = [settingsTable.name, ...key.split("."), "switch"];
-      return new Refused(422, { ...why, text: `${key}.switch: ${why.text}` }, [
-        mistakeAt(place, why),
-      ]);
+      const text = mistakeLine({ place: [...key.split("."), "switch"], detail: why.text });
+      return new Refused(422, { ...why, text }, [mistakeAt(place, why)]);
     };
     if (hasThermostat(replica, id)) {
       throw refuse("rule-device-has-thermostat");

@@ -143,7 +143,7 @@ test("a device's settings can name a bus, a pin or a serial port, but no other f
     assert.equal(await serial(path), "none");
   }
   for (const path of ["/etc/shadow", "/dev/sda", "/dev/tty1", "/dev/serial/by-id/../../sda"]) {
-    assert.match(await serial(path), /^path: /);
+    assert.match(await serial(path), /^The setting "path" /);
   }
 
   for (const [settings, key] of [
