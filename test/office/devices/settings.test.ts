@@ -156,7 +156,7 @@ test("a device's settings can name a bus, a pin or a serial port, but no other f
       "password_f",
     ],
   ]) {
-    assert.match(await problem(`- { ${settings} }`), new RegExp(`^${key}`));
+    assert.match(await problem(`- { ${settings} }`), new RegExp(`^The setting "${key}`));
   }
 });
 
