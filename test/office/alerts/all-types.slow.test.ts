@@ -5,6 +5,8 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { Formats } from "#base/language/formats";
+import { diagnose } from "#base/problems/diagnoses";
+import { fault } from "#base/problems/fault";
 import { type Problem, problemOf } from "#base/problems/problem";
 import {
   PROBLEM_TYPES,
@@ -36,7 +38,11 @@ test("every problem type has a title and a sentence with all its figures in both
   for (const [type, rules] of ALL_TYPES) {
     const problem = exampleOf(type, rules);
     assert.ok(rules.key === undefined || rules.key in rules.example, type);
-    assert.notEqual(problemSentence(problem, "en"), problemSentence(problem, "pt"), type);
+
+    // Some sentences only consist of a diagnosis, which is translated by its code.
+    const { diagnosis } = fault("device-failing", { detail: diagnose("no-answer") });
+    const coded = { ...problem, ...("detail" in rules.example && diagnosis && { diagnosis }) };
+    assert.notEqual(problemSentence(coded, "en"), problemSentence(coded, "pt"), type);
 
     for (const language of ["en", "pt"] as const) {
       const sentence = problemSentence(problem, language);
