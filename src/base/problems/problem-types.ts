@@ -240,7 +240,7 @@ export const PROBLEM_TYPES = {
   "changes-lost": OFFICE_CHORE,
   "join-code-overused": { ...OFFICE_CHORE, example: { used: 3, uses: 1 } },
 
-  "settings-refused": { ...choreIn("general"), example: { keys: "week.monday" } },
+  "settings-refused": { ...choreIn("general"), example: { count: 2 } },
   "time-zone-unknown": choreIn("general"),
   "rule-ignored": { ...choreIn("rules"), example: { device: "heater" } },
   "rule-without-device": { ...choreIn("rules"), example: { device: "fan" } },

@@ -105,11 +105,10 @@ export class SharedSettings implements Service {
    */
   faults(): readonly Fault[] {
     const { replica } = this.context;
-    const [first, ...more] = currentSettings(replica).refused.keys();
-    if (first === undefined) return this.zoneFaults();
+    const count = currentSettings(replica).refused.size;
+    if (count === 0) return this.zoneFaults();
 
-    const keys = more.length === 0 ? first : `${first} (+${more.length})`;
-    return [fault("settings-refused", { keys })];
+    return [fault("settings-refused", { count })];
   }
 
   /**

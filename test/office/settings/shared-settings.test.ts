@@ -96,7 +96,7 @@ test("settings that are valid alone but conflict after a merge are reported, and
     presence: { away_after: "5min" },
   });
   assert.deepEqual(faultsOf(lab.settings.faults(), "settings-refused"), [
-    fault("settings-refused", { keys: "influx.bucket (+2)" }),
+    fault("settings-refused", { count: 3 }),
   ]);
   assert.match(
     lab.view().refused[0]?.reason ?? "",
