@@ -138,7 +138,7 @@ export class Actuators {
     const found = this.find(room, actuator);
     if (!found.ok) return found;
 
-    const { maxRunTimeMs, name, node, reason } = found.value;
+    const { maxRunTimeMs, name, node_name, reason } = found.value;
     if (state === "on" && forMs > maxRunTimeMs) {
       const hours = Number((maxRunTimeMs / HOUR_MS).toFixed(2));
       return err(refusedWrite(422, refusal("run-time-exceeded", { name, hours })));
@@ -146,6 +146,6 @@ export class Actuators {
 
     // Only "on" needs the Pi to be online. "Off" and "auto" still apply if they arrive late.
     if (reason.type !== "offline" || state !== "on") return found;
-    return err(refusedWrite(503, refusal("actuator-offline", { name, pi: node })));
+    return err(refusedWrite(503, refusal("actuator-offline", { name, pi: node_name })));
   }
 }
