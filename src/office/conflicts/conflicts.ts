@@ -16,7 +16,11 @@ import { instant } from "#feature/fields";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { ofTables } from "#mesh/tables/cached";
 import type { Conflict, ConflictingChange, LwwMapWrite } from "#mesh/tables/lww-map";
-import { toApiField } from "../devices/stored-settings.ts";
+import {
+  type StoredDeviceSettings,
+  toApiField,
+  toApiSettings,
+} from "../devices/stored-settings.ts";
 import { deviceTable } from "../devices/tables.ts";
 import { nodeName } from "../nodes/node-views.ts";
 import { nodeTable } from "../nodes/tables.ts";
@@ -169,8 +173,13 @@ function isAgreement(conflict: OpenConflict): boolean {
 }
 
 /** Returns what a person entered in a change. The value of a single field is returned as it is. */
-function pickChoice({ edited, path }: OpenConflict, { value }: ConflictingChange): unknown {
-  return path.length === 0 && edited.choiceIn ? edited.choiceIn(value) : value;
+function pickChoice(
+  { edited, entryKey, path }: OpenConflict,
+  { value }: ConflictingChange,
+): unknown {
+  if (path.length > 0) return value;
+  if (deviceTable.has(entryKey)) return value && toApiSettings(value as StoredDeviceSettings);
+  return edited.choiceIn ? edited.choiceIn(value) : value;
 }
 
 function isPrivate({ edited, entryKey }: OpenConflict): boolean {
