@@ -73,7 +73,7 @@ test("doctor reports an invalid configuration like any other finding", async (co
   const config = writeConfig(join(folder(context), "w.yaml"), "mesh: { discovery: of }");
   const { code, stdout } = await run(["doctor", "--json", "--config", config, ...NO_NODE]);
   assert.equal(code, 1);
-  assert.match(findingsOf(stdout)[0]?.message ?? "", /did you mean off/);
+  assert.match(findingsOf(stdout)[0]?.message ?? "", /Did you mean off/);
 });
 
 const atPi = (id: string, name: string) =>

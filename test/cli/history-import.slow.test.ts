@@ -37,7 +37,8 @@ test("history import previews a file, stores it once, and can be undone", async 
   assert.deepEqual(await list(), []);
 
   const imported = await importFile("--yes");
-  const [, id = ""] = /history imports remove (\S+)"/.exec(imported.stdout) ?? assert.fail(imported.stderr);
+  const [, id = ""] =
+    /history imports remove (\S+)"/.exec(imported.stdout) ?? assert.fail(imported.stderr);
   assert.equal((await means())?.[0], 20);
 
   const again = JSON.parse((await importFile("--yes", "--json")).stdout);

@@ -291,7 +291,7 @@ test("the forms of other devices store what was typed, and show a conflict at it
 
   const settingsById = stored();
   const platformSettings = (stem: string) => {
-    const { name: _name, pi: _pi, ...settings } = settingsById[idOf(stem)] ?? assert.fail(stem);
+    const { name: _name, node: _node, ...settings } = settingsById[idOf(stem)] ?? assert.fail(stem);
     return settings;
   };
   assert.deepEqual(["door-contact", "door-counter", "i2c-chip"].map(platformSettings), [

@@ -24,7 +24,7 @@ test("a sensor is added by its MQTT topic", { skip: skip || noMosquitto() }, asy
   await office.addAdministrator();
   const set = await hall.cli("settings", "set", "mqtt.url", broker.plainUrl);
   assert.equal(set.code, 0, set.stderr);
-  assert.match((await hall.cli("devices", "add", "mqtt_sensor")).stderr, /enter the topic/);
+  assert.match((await hall.cli("devices", "add", "mqtt_sensor")).stderr, /Enter the topic/);
 
   const browser = await launch();
   context.after(() => browser.close());

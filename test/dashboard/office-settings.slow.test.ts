@@ -34,7 +34,7 @@ async function makeMistakes(page: Page): Promise<void> {
   await field("Ausente após").fill("5");
   await field("Ausente após: unidade").selectOption("s");
   await save();
-  await page.getByText("Indique uma duração entre 10s e 24d.").waitFor();
+  await page.getByText("Indique uma duração entre 10 segundos e 24 dias.").waitFor();
   await page.getByRole("button", { name: "Descartar" }).click();
 
   await openSettingsPage(page, "Regras");

@@ -79,7 +79,7 @@ printf 'Id=watercooler.service\\nLoadState=loaded\\nActiveState=active\\n'`,
 
   const { status, stdout } = play(inventory, "--tags", "configuration");
   assert.equal(status, 2, stdout);
-  assert.match(stdout, /bad-pi\.local\]: FAILED!.*did you mean auto/);
+  assert.match(stdout, /bad-pi\.local\]: FAILED!.*Did you mean auto/);
   assert.equal(existsSync(bad.watercooler_file_path), false);
 
   assert.match(stdout, /lab-pi\.local +: ok=\d+ +changed=[1-9]\d* +unreachable=0 +failed=0/);
