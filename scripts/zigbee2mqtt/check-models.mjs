@@ -229,7 +229,7 @@ async function checkCooler(model) {
     return "WRONG: it is offered as something else";
   }
   if (offers("mqtt_climate").length === 0) {
-    const reason = /isn't supported: (its? .*)/.exec(offers(undefined)[0]?.what)?.[1];
+    const reason = /because (its? .*)\./.exec(offers(undefined)[0]?.what.text)?.[1];
     return reason ? `missed: ${reason}` : UNEXPLAINED;
   }
 
