@@ -7,7 +7,6 @@ import test from "node:test";
 import { isDeepStrictEqual } from "node:util";
 import type { HistoryDocument } from "#office/history/schemas";
 import type { UpdatesDocument } from "#office/updates/schemas";
-import { releaseLine } from "#trust/members/shared/install-line";
 import { until } from "../../support/until.ts";
 import { get } from "../hardware/watching.ts";
 import { type Container, startReleases } from "./container.ts";
@@ -118,9 +117,10 @@ test("an office on the previous release updates without losing data", { skip }, 
 
   const pis = await Promise.all([freshPi(t, "lab-pi"), freshPi(t, "hall-pi")]);
   const [lab, hall] = pis;
-  await paste(lab, `curl -fsSL ${site.url}/install.sh | sudo sh`);
+  const install = `curl -fsSL ${site.url}/install.sh | sudo sh`;
+  await paste(lab, install);
   const olivia = await Administrator.of(lab);
-  await paste(hall, releaseLine(await olivia.installer(lab), await olivia.joinCode(lab)));
+  await paste(hall, `${install} -s -- --join ${await olivia.joinCode(lab)}`);
   await untilAllRun(pis, FORMER);
 
   const data = new OfficeData(olivia);
