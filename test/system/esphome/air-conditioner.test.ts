@@ -123,7 +123,7 @@ test("an air conditioner follows its room, its window and its remote", { skip },
 
     await office.kill(serving);
     await until("another Pi has taken over", () => office.working.some(isServing));
-    await shows({ node: `pi-${office.working.find(isServing)?.number}`, setpoint: 19 });
+    await shows({ node_name: `pi-${office.working.find(isServing)?.number}`, setpoint: 19 });
     assert.equal(await remote(), "COOL 19");
   });
 
