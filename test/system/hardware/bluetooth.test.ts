@@ -8,6 +8,7 @@ import { toStoredSettings } from "#office/devices/stored-settings";
 import { deviceTable } from "#office/devices/tables";
 import type { NodeDocument } from "#office/nodes/schemas";
 import type { RoomDocument } from "#office/rooms/schemas";
+import { assertWithin } from "../../support/until.ts";
 import { BluetoothChip, type Sender } from "./bluetooth-chip.ts";
 import { HostNode } from "./host-node.ts";
 import { Machine, type MachineFiles } from "./machine.ts";
@@ -128,7 +129,7 @@ test("Bluetooth thermometers work on a virtual Pi", { skip }, async (t) => {
     }
 
     // Checked last, because the next steps need both thermometers.
-    assert.ok(slowestMs <= SHOWN_MS_MAX, `${slowestMs} ms`);
+    assertWithin(slowestMs, SHOWN_MS_MAX);
   });
 
   await t.test(

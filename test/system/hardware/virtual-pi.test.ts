@@ -14,6 +14,7 @@ import type { MeshDocument, NodeDocument } from "#office/nodes/schemas";
 import type { ReadingDocument } from "#office/rooms/schemas";
 import type { SelfDocument } from "#office/status/schemas";
 import { devicesOf } from "../../support/devices.ts";
+import { assertWithin } from "../../support/until.ts";
 import { EXAMPLE, Header, humidityOf } from "./header.ts";
 import { HostNode } from "./host-node.ts";
 import { Machine, type MachineFiles } from "./machine.ts";
@@ -389,7 +390,7 @@ test("sensors and actuators work on a virtual Pi", { skip }, async (t) => {
 
     const spread = spreadOf(samples);
     console.log(`# from the GPIO change to the other node's API: ${spreadText(spread)}`);
-    assert.ok(spread.median <= EDGE_MS_MAX, spreadText(spread));
+    assertWithin(spread.median, EDGE_MS_MAX);
   });
 
   await step(
