@@ -38,7 +38,8 @@ const BOARDS = {
   amd64: {
     qemu: "qemu-system-x86_64",
     machine: "q35",
-    cpu: "max",
+    // The features of newer processors, such as AVX, are slow to emulate.
+    cpu: "Westmere,+rdrand",
     console: "ttyS0",
     secondPort: ["-serial", "chardev:box"],
   },
@@ -243,10 +244,11 @@ function qemuCommand(
     .join("");
   const written = files.disk === undefined ? "" : " virtual_pi.disk";
   const board = BOARDS[files.arch ?? "amd64"];
-  const fast = ["-accel", "kvm", "-cpu", "host"];
-  const slow = ["-accel", "tcg,thread=multi", "-cpu", board.cpu];
+  const fast = ["-accel", "kvm", "-cpu", "host", "-smp", "2"];
+  // Two emulated cores wait for each other on a busy host, and QEMU 7.2 has crashed with them.
+  const slow = ["-accel", "tcg,thread=single", "-cpu", board.cpu, "-smp", "1"];
   return [
-    ...[board.qemu, "-machine", board.machine, "-smp", "2"],
+    ...[board.qemu, "-machine", board.machine],
     ...["-m", String(MEMORY_MB)],
     ...(accelerator === "kvm" ? fast : slow),
     ...["-nodefaults", "-no-user-config", "-no-reboot", "-display", "none", "-serial", "stdio"],
@@ -254,7 +256,7 @@ function qemuCommand(
     ...(files.chip === undefined ? [] : chip(files.chip)),
     ...["-kernel", files.kernel, "-initrd", files.initramfs],
     "-append",
-    `console=${board.console} quiet panic=-1 net.ifnames=0 systemd.show_status=0${written}`,
+    `console=${board.console} quiet mitigations=off panic=-1 net.ifnames=0 systemd.show_status=0${written}`,
     ...disk(files.root),
     ...disk(files.app),
     ...(files.disk === undefined ? [] : drive(files.disk)),
