@@ -8,7 +8,7 @@ import { Ledger } from "./chaos/ledger.ts";
 import { FAULT_KINDS, type Operation, planRound, versionSignals } from "./chaos/plan.ts";
 import { timesOf } from "./chaos/report.ts";
 import { slope } from "./chaos/slope.ts";
-import { isDurable, keyAt, type Said, usesReserve } from "./chaos/torture-lines.ts";
+import { isDeletion, isDurable, keyAt, type Said } from "./chaos/torture-lines.ts";
 import { TortureRecord } from "./chaos/torture-record.ts";
 
 const anySeed = fc.integer({ min: 0, max: 2 ** 31 });
@@ -160,7 +160,7 @@ function firstRun(): TortureRecord {
 const allWrites = [1, 2, 3, 4, 5].map((index) => writeAt(index, `1.${index}`));
 
 test("a kill can lose ordinary writes, but no durable one and none before it", () => {
-  assert.ok(isDurable(5) && !isDurable(6) && !usesReserve(6));
+  assert.ok(isDurable(5) && !isDurable(6) && !isDeletion(6));
   const fine = firstRun();
   fine.take([{ held: allWrites, movedAside: null }, { trying: 6 }, { acknowledged: 6 }]);
   fine.take([{ held: allWrites, movedAside: null }]);

@@ -1,4 +1,4 @@
-import { isDurable, keyAt, type Line, type Said, usesReserve } from "./torture-lines.ts";
+import { isDeletion, isDurable, keyAt, type Line, type Said } from "./torture-lines.ts";
 
 /** Results of all kills. */
 export interface TortureCounts {
@@ -47,7 +47,7 @@ export class TortureRecord {
       if ("held" in line) this.check(line.held, line.movedAside);
       else if ("said" in line) this.note(line.said);
       else if ("trying" in line) this.tried = line.trying;
-      else this.acknowledge(line.acknowledged);
+      else if ("acknowledged" in line) this.acknowledge(line.acknowledged);
     }
   }
 
@@ -94,7 +94,7 @@ export class TortureRecord {
   private holds(key: string, at: number, found: Said | undefined): boolean {
     if (found?.at !== undefined) return found.at >= at;
     for (let later = at; later <= this.tried; later++) {
-      if (keyAt(later) === key && usesReserve(later)) return true;
+      if (keyAt(later) === key && isDeletion(later)) return true;
     }
     return false;
   }

@@ -14,9 +14,9 @@ import type { Line } from "./torture-lines.ts";
 import { TortureRecord } from "./torture-record.ts";
 
 const WRITER = fileURLToPath(new URL("./torture-writer.ts", import.meta.url));
-/** Latest time for a kill: after the store is open, or after the start of the process. */
+/** Latest time for a kill: after the store is open, or after the writer begins to open it. */
 const WRITING_MS_SPAN = 250;
-const STARTING_MS_SPAN = 400;
+const STARTING_MS_SPAN = 50;
 /** A writer on a busy machine also gets this far before it is killed: up to some ten writes. */
 const LINES_SPAN = 24;
 const IN_START_SHARE = 0.2;
@@ -42,13 +42,12 @@ async function killedWriter(path: string, first: number): Promise<readonly Line[
   let errors = "";
   const inStart = random.next() < IN_START_SHARE;
   const afterMs = randomInt(random, inStart ? STARTING_MS_SPAN : WRITING_MS_SPAN);
-  const afterLines = 1 + randomInt(random, LINES_SPAN);
+  const afterLines = inStart ? 1 : 2 + randomInt(random, LINES_SPAN);
   let isDue = false;
   const kill = () => {
     if (!isDue) setTimeout(() => child.kill("SIGKILL"), afterMs);
     isDue = true;
   };
-  if (inStart) kill();
   child.stdout.on("data", (chunk) => {
     out += chunk;
     if (out.split("\n").length > afterLines) kill();

@@ -8,22 +8,15 @@ import { nodeIdOfKey, PUBLIC_KEY_BYTES } from "#base/id";
 import { silentLog } from "#base/log";
 import { SeededRandom } from "#base/random";
 import { systemTimers } from "#base/time/timers";
-import { keyRules } from "#daemon/features";
 import { assembleNode } from "#mesh/assemble";
 import { createFrameCodec } from "#mesh/protocol/overlay/codec";
 import { DEFAULT_PARAMETERS } from "#mesh/protocol/overlay/parameters";
 import type { Entry } from "#mesh/protocol/replica/entry";
 import { createEntryCodec, IdentityTable } from "#mesh/protocol/replica/entry-codec";
 import { openStore } from "#mesh/store/open";
+import { TableSet } from "#mesh/tables/table-set";
 import { SIM_CREDENTIAL, simSign, simTrust } from "../../simulator/trust.ts";
-import {
-  isDurable,
-  KEY_PREFIX,
-  keyAt,
-  type Line,
-  type Said,
-  usesReserve,
-} from "./torture-lines.ts";
+import { isDeletion, isDurable, KEY_PREFIX, keyAt, type Line, type Said } from "./torture-lines.ts";
 
 const [, , path = "", first = "1"] = process.argv;
 
@@ -33,6 +26,7 @@ function say(line: Line): void {
 }
 
 const self = nodeIdOfKey(new Uint8Array(PUBLIC_KEY_BYTES).fill(7));
+say({ opening: path });
 const opened = openStore(path, silentLog);
 if (!opened.ok) throw new Error(opened.error.message);
 const store = opened.value;
@@ -62,7 +56,8 @@ const { node } = assembleNode({
     sign: (body) => simSign(self, body),
   },
   trust: simTrust,
-  rules: keyRules,
+  // The keys belong to no table, and loading the features would slow down every start.
+  rules: { tables: new TableSet([]), silentNodes: () => [] },
   parameters: DEFAULT_PARAMETERS,
   addresses: () => [],
   entryCodec: codec,
@@ -93,7 +88,7 @@ node.onEntries((entries) => {
 node.begin();
 let at = Number(first);
 const next = () => {
-  const value = usesReserve(at) ? undefined : utf8(String(at));
+  const value = isDeletion(at) ? undefined : utf8(String(at));
   const durability = isDurable(at) ? "durable" : "batched";
   say({ trying: at });
   const done = node.write(keyAt(at), value, durability);
