@@ -1,12 +1,14 @@
 // "npm run tool -- test-calendars": reads the calendars in the source archive of PyPI's
 // recurring-ical-events, and compares our bookings with that library's. Then it serves each file,
 // and some hostile ones, to the process that a Pi starts.
+
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { homedir } from "node:os";
 import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { diagnosisIn } from "#base/problems/diagnoses";
 import { bookingsIn } from "#office/calendars/feed/occurrences";
 import { readFeed } from "#office/calendars/feed/start-reader";
 
@@ -123,7 +125,7 @@ async function serve(files) {
   for (const file of files.filter((name) => name.endsWith(".ics"))) {
     body = readFileSync(file);
     const { ok, error } = await readFeed(query);
-    if (!ok) console.log(`REFUSED: ${basename(file)}: ${error}`);
+    if (!ok) console.log(`REFUSED: ${basename(file)}: ${diagnosisIn("en", error)}`);
     if (!ok) process.exitCode = 1;
   }
   for (const [name, make] of Object.entries(HOSTILE)) {
@@ -134,7 +136,9 @@ async function serve(files) {
     const { user, system } = process.cpuUsage(before);
     const seconds = (performance.now() - startMs) / 1_000;
     const ownMs = (user + system) / 1_000;
-    const result = error ?? `${value.count} bookings, ${value.skipped} skipped`;
+    const result = error
+      ? diagnosisIn("en", error)
+      : `${value.count} bookings, ${value.skipped} skipped`;
     console.log(`${name}: ${result} (${seconds.toFixed(1)} s, ${ownMs.toFixed(0)} ms here)`);
     if (ownMs > 1_000) process.exitCode = 1;
   }
