@@ -26,16 +26,18 @@ const UNTRANSLATED = [
   /^[A-Z]\w+\/[A-Z].*/g,
   // Values and settings as a device or a file has them.
   /\b(?:watercooler|homeassistant|admin|push|en-US|ON|OFF)$|.* · platform: .*|https:\/\//g,
+  // The short ID that distinguishes Pis with the same name, such as "EsjdgheU".
+  /^(?=.+[A-Z])\w{8}$/g,
   // Addresses, paths, ids and the names of chips.
   /\S*(?:\w[./_]\w|[a-z]\d|\d[a-z])\S*/gi,
   /\b(?:ppm|ppb|hPa|ms|min|kWh|dBm?|lx|CO|MB|UTC)\b/g,
-  /Watercooler|Bluetooth|API|English|Português|^Aa$/g,
+  /Watercooler|Bluetooth|Slack|API|English|Português|^Aa$/g,
 ];
 
 /** The people of the test's offices have written these. */
 const GIVEN = [
   ...ALL_NAMES,
-  ...["climate (", "humidity (", "motion ("],
+  ...["climate", "humidity", "motion"].flatMap((sensor) => [`${sensor} (`, `: ${sensor}`]),
   ...["HW", "MM", "AF", "Too warm", "It is much warmer than you wanted"],
   ...["Braga", "Evora", "Kitchen", "Lisbon", "Porto", "Cupboard", "kitchen-pi"],
   ...["Calendar offline", "Sensor offline", "Only calendar", "Only motion"],
