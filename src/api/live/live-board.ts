@@ -28,7 +28,7 @@ const AGE_TOLERANCE_MS = 1_000;
 export type ComparisonMode = "content" | "ages";
 
 /** The parameters for comparing a list with its previous contents. */
-export interface Comparison {
+interface Comparison {
   /** The version that changed items are given. */
   readonly version: number;
   readonly nowMs: Millis;
