@@ -52,7 +52,7 @@ const BOARDS = {
     secondPort: ["-device", "pci-serial,chardev=box"],
   },
 } as const;
-/** 25 s measured without KVM on two busy cores; a loaded machine may need several times that. */
+/** Without KVM, a boot took about 200 s on a busy host. */
 const BOOT_MS_MAX = { kvm: 45_000, tcg: 600_000 } as const;
 /** Longer than the agent's own limit. */
 const ORDER_MS_MAX = 960_000;
