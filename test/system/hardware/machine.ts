@@ -57,6 +57,11 @@ const BOOT_MS_MAX = { kvm: 45_000, tcg: 600_000 } as const;
 /** Longer than the agent's own limit. */
 const ORDER_MS_MAX = 960_000;
 const MEMORY_MB = 768;
+/**
+ * Kernel options that speed up an emulated guest. If programs were loaded at random addresses, QEMU
+ * would have to translate their code again each time that they start.
+ */
+const EMULATION_OPTIONS = "mitigations=off norandmaps";
 /** The only address that a guest can connect to. */
 export const GATEWAY = "10.0.2.100";
 const CONSOLE_CHARACTERS_MAX = 100_000;
@@ -256,7 +261,7 @@ function qemuCommand(
     ...(files.chip === undefined ? [] : chip(files.chip)),
     ...["-kernel", files.kernel, "-initrd", files.initramfs],
     "-append",
-    `console=${board.console} quiet mitigations=off panic=-1 net.ifnames=0 systemd.show_status=0${written}`,
+    `console=${board.console} quiet ${EMULATION_OPTIONS} panic=-1 net.ifnames=0 systemd.show_status=0${written}`,
     ...disk(files.root),
     ...disk(files.app),
     ...(files.disk === undefined ? [] : drive(files.disk)),
