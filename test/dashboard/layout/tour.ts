@@ -215,7 +215,12 @@ class Tour {
 export async function show(tab: Inspector, url: string): Promise<void> {
   const [document, hash] = url.split("#");
   if (hash === undefined || tab.page.url().split("#")[0] !== document) return tab.load(url);
-  if (await tab.explore("hasOverlay")) return tab.load(url);
+
+  if (await tab.explore("hasOverlay")) {
+    await tab.page.keyboard.press("Escape");
+    await tab.settle();
+    if (await tab.explore("hasOverlay")) return tab.load(url);
+  }
 
   await tab.page.evaluate(`location.hash = "${EMPTY_PAGE}"; explore.drawn()`);
   await tab.page.evaluate(`location.hash = ${JSON.stringify(hash)}`);
