@@ -13,6 +13,8 @@ const skip = given === undefined && "needs a virtual Pi. Run: npm run tool -- te
 
 /** An emulated Pi needs a part of this time to start the service. */
 const HEALTH_CHECK_S = 90;
+/** The service starts more slowly while the Pi boots. A real Pi is given 600 s. */
+const HEALTH_CHECK_AT_BOOT_S = 240;
 const TARGET = "/v1/targets/lab/temperature";
 const SENSOR_WORKS = "grep -q ^sensor /run/watercooler/working";
 /** dpkg has unpacked some files, and none has its final name. */
@@ -103,6 +105,7 @@ test("a Pi survives power cuts during updates", { skip }, async (t) => {
   await t.test(
     "a good build stays installed, despite power cuts during and just after its health check",
     async () => {
+      await setHealthCheck(pi, HEALTH_CHECK_AT_BOOT_S);
       await prepare("1.4");
       await assertEnds("updated null", "1.4", async () => {
         await holds(pi, `grep -q ^watch ${STATE}/health-check/phase`);
