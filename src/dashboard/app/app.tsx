@@ -201,7 +201,7 @@ function View({ office, route }: { office: LiveOffice; route: PageRoute }) {
     case "report":
       return <ReportView office={office} period={route.period} floor={route.floor} />;
     case "problems":
-      return <ProblemsView />;
+      return <ProblemsView office={office} />;
     case "settings":
       return <SettingsView office={office} page={route.page} part={route.part} />;
     default:

@@ -3,6 +3,8 @@
 import { SECOND_MS } from "#base/time/time";
 import type { ConflictDocument } from "#office/conflicts/schemas";
 import { conflictTitle, settingOf } from "#office/conflicts/shared/title";
+import { conflictValue } from "#office/conflicts/shared/value";
+import type { LiveOffice } from "../connection/office.ts";
 import { send } from "../connection/requests.ts";
 import { Form } from "../forms/forms.tsx";
 import { settingsTexts } from "../forms/settings-texts.ts";
@@ -16,7 +18,7 @@ import { useRead } from "../connection/use-read.ts";
 const PATH = "/v1/conflicts";
 const POLL_MS = 5 * SECOND_MS;
 
-export function ConflictList() {
+export function ConflictList({ office }: { readonly office: LiveOffice }) {
   const t = useTexts("conflicts");
   const read = useRead<ConflictDocument[]>(PATH, { everyMs: POLL_MS });
   const conflicts = read.data ?? [];
@@ -28,20 +30,25 @@ export function ConflictList() {
       <h3>{t("title")}</h3>
       {failure}
       {conflicts.map((conflict) => (
-        <ConflictPanel key={conflict.id} conflict={conflict} />
+        <ConflictPanel key={conflict.id} conflict={conflict} office={office} />
       ))}
     </section>
   );
 }
 
-function ConflictPanel({ conflict }: { readonly conflict: ConflictDocument }) {
+interface PanelProps {
+  readonly conflict: ConflictDocument;
+  readonly office: LiveOffice;
+}
+
+function ConflictPanel({ conflict, office }: PanelProps) {
   const locale = useLocale();
   const t = useTexts("conflicts");
   const title = useTitle(conflict);
   const path = `${PATH}/${conflict.id}`;
 
   const describeValue = (side: "kept" | "lost") => {
-    const { value } = conflict[side];
+    const value = conflictValue(conflict, side, [...office.nodes.values()]);
     if (side === "kept" && conflict.is_deleted) {
       const { name, field } = conflict;
       return name && field ? t("itemDeleted", { name }) : t("deleted");

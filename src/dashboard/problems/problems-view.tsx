@@ -21,6 +21,7 @@ import {
   roomHref,
   settingsHref,
 } from "../browser/route.ts";
+import type { LiveOffice } from "../connection/office.ts";
 import { may, useUser } from "../connection/user.ts";
 import { SignInNote } from "../forms/allowed.tsx";
 import { Icon } from "../parts/icon.tsx";
@@ -49,7 +50,7 @@ import { Silences } from "./silences.tsx";
 const ConflictList = lazy(async () => (await import("./conflicts.tsx")).ConflictList);
 
 /** Lists all problems that the current user should see, the most severe first. */
-export function ProblemsView() {
+export function ProblemsView({ office }: { readonly office: LiveOffice }) {
   const locale = useLocale();
   const { t } = locale;
   const { all } = useProblems();
@@ -142,7 +143,7 @@ export function ProblemsView() {
           empty={<EmptyState icon="fine" title={t("noProblems")} />}
         />
         {!isAdministrator && <SignInNote text={t("choresAfterSignIn")} />}
-        {isAdministrator && <ConflictList />}
+        {isAdministrator && <ConflictList office={office} />}
       </div>
       {isAdministrator && <Silences />}
       <PastAlerts />

@@ -95,6 +95,7 @@ test("changes on two Pis that can't reach each other are merged or shown", {
   await hall.end("SIGTERM");
   await lab.up();
   await lab.send("PATCH", deleted.path, { name: "Desk heater" });
+  await lab.send("PATCH", deleted.path, { node: "hall-pi" });
   await lab.send("PATCH", retyped.path, { name: "Tea kettle" });
   await lab.send("PATCH", limited.path, { max_run_time: "2h" });
   await lab.send("PATCH", "/v1/thermostats/lab", { comfort: 22 });
@@ -106,6 +107,7 @@ test("changes on two Pis that can't reach each other are merged or shown", {
   assert.deepEqual([deleted.plug.changes, retyped.plug.changes], [[], []]);
   const { stdout } = await hall.cli("settings", "conflicts");
   assert.match(stdout, /In effect: +deleted, by .*hall-pi.*\n +Not applied: "Desk heater"/);
+  assert.match(stdout, /: Pi\n.*\n +Not applied: "hall-pi"/);
 
   const browser = await launch();
   context.after(() => browser.close());
@@ -113,6 +115,7 @@ test("changes on two Pis that can't reach each other are merged or shown", {
   await openSignedIn(page, `${hall.api}/?degrees=C#/problems`, await office.addAdministrator());
   const panel = page.getByRole("article", { name: "Fan heater: Maximum run time" });
   await panel.waitFor();
+  await page.getByRole("article").getByText("hall-pi", { exact: true }).waitFor();
   assert.deepEqual(await accessibilityIssues(page), []);
   for (const width of [390, 1_280, 1_920]) {
     await page.setViewportSize({ width, height: 900 });

@@ -5,9 +5,12 @@ import * as v from "valibot";
 import type { Degrees } from "#base/language/degrees";
 import { type ConflictDocument, conflictSchema } from "#office/conflicts/schemas";
 import { conflictTitle } from "#office/conflicts/shared/title";
+import { conflictValue } from "#office/conflicts/shared/value";
+import type { NodeDocument } from "#office/nodes/schemas";
 import type { Cli } from "../../cli.ts";
 import { localTime, terminalFormats } from "../../format.ts";
 import { apiAction, type DefineCommand } from "../../options.ts";
+import { fetchPis } from "../devices/lookup.ts";
 
 const PATH = "/v1/conflicts";
 
@@ -24,8 +27,8 @@ export const addConflictCommands: DefineCommand = (settings, run) => {
 
 async function list(cli: Cli): Promise<void> {
   const conflicts = await cli.api.get(PATH, v.array(conflictSchema));
-  const degrees = await cli.degrees();
-  const entries = conflicts.map((conflict) => describe(conflict, degrees));
+  const [degrees, pis] = await Promise.all([cli.degrees(), fetchPis(cli)]);
+  const entries = conflicts.map((conflict) => describe(conflict, degrees, pis));
   cli.report(conflicts, entries.join("\n") || "There are no conflicts.\n");
 }
 
@@ -39,16 +42,22 @@ async function dismiss(cli: Cli, id: string): Promise<void> {
   cli.report({ id }, "Dismissed the conflict. The current value stays in effect.\n");
 }
 
-function describe(conflict: ConflictDocument, degrees: Degrees): string {
+function describe(
+  conflict: ConflictDocument,
+  degrees: Degrees,
+  pis: readonly NodeDocument[],
+): string {
   const { id, kept, lost } = conflict;
-  const show = (value: unknown) =>
-    conflict.is_private ? "a private value" : (JSON.stringify(value) ?? "no value");
-  const current = conflict.is_deleted ? "deleted" : show(kept.value);
+  const show = (side: "kept" | "lost") => {
+    if (conflict.is_private) return "a private value";
+    return JSON.stringify(conflictValue(conflict, side, pis)) ?? "no value";
+  };
+  const current = conflict.is_deleted ? "deleted" : show("kept");
 
   const lines = [
     conflictTitle(conflict, terminalFormats("LC_NUMERIC"), degrees),
     `  In effect:   ${current}, by ${kept.by} at ${localTime(kept.at)}`,
-    `  Not applied: ${show(lost.value)}, by ${lost.by} at ${localTime(lost.at)}`,
+    `  Not applied: ${show("lost")}, by ${lost.by} at ${localTime(lost.at)}`,
     `  To keep it as it is, run: watercooler settings conflicts dismiss ${id}`,
   ];
   if (conflict.can_restore) {
