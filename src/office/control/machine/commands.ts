@@ -33,6 +33,8 @@ import { ANSWER_MS_MAX, DEVICE_TIMER_MS, REPEAT_MS, SLACK_MS } from "./timing.ts
  * whatever someone has set with the remote control.
  */
 const COOLER_REPEATS_MS = 2 * MINUTE_MS;
+/** A device's timer is renewed this long before it would expire. */
+const RENEWAL_LEAD_MS = DEVICE_TIMER_MS / 2;
 
 /** The circumstances that decide when a command is repeated. */
 export interface Moment {
@@ -175,7 +177,7 @@ function isUncommanded(machine: SwitchMachine, { nowMs, competitors }: Occasion)
   return !competitors.maySwitchSince(nowMs);
 }
 
-/** Whether to hold back the safe state, because a competing controller may be better informed. */
+/** Whether to hold back the safe state, because a competitor may know better, or may undo it. */
 function isLeftToCompetitors(
   machine: SwitchMachine,
   { nowMs, policy, competitors }: Occasion,
@@ -194,6 +196,10 @@ function isLeftToCompetitors(
   const lacksReadings = stance.basis !== "informed";
   if (state === device.safe) return lacksReadings && device.hasTimer;
 
+  // A competitor's renewal of the timer could arrive just after our command, and undo it. This is
+  // likely, because a minimum run time of whole minutes ends exactly when a renewal is due.
+  if (Math.abs(machine.timerEndsMs - RENEWAL_LEAD_MS - nowMs) <= SLACK_MS) return true;
+
   // The timer will end the run, unless another Pi renews it.
   if (machine.timerEndsMs !== NEVER) return lacksReadings || foreignRun !== undefined;
 
@@ -211,7 +217,7 @@ function timerRenewalAtMs(machine: SwitchMachine, { nowMs, policy }: Moment): Mi
     state === "on" && timerEndsMs >= sinceMs + policy.maxRunTimeMs - SLACK_MS;
   if (endsAtMaxRunTime || isTimerEnding(machine, nowMs)) return NEVER;
 
-  return timerEndsMs - DEVICE_TIMER_MS / 2;
+  return timerEndsMs - RENEWAL_LEAD_MS;
 }
 
 /** Returns when to repeat a command to a device that confirms nothing, and may have missed it. */
