@@ -41,8 +41,7 @@ export class ApiApp implements RunningApi {
     },
     // Disable the timeout, because a busy Pi can be slow to start.
     pluginTimeout: 0,
-    frameworkErrors: (_error, _request, reply) =>
-      sendProblem(reply, new Refused(404, UNKNOWN_PATH)),
+    frameworkErrors: (_error, request, reply) => refuseMalformedPath(request, reply),
   });
   readonly routes: readonly Route[];
   readonly live: Live;
@@ -209,6 +208,12 @@ function noCompiler() {
   return () => {
     throw new Error("routes have no JSON schemas: give the operation a schema of Valibot");
   };
+}
+
+/** Fastify runs no hooks for a path that it can't decode, so we close a refused upgrade ourselves. */
+function refuseMalformedPath({ headers, socket }: FastifyRequest, reply: FastifyReply): void {
+  if (headers.upgrade !== undefined) reply.raw.once("finish", () => socket.destroy());
+  sendProblem(reply, new Refused(404, UNKNOWN_PATH));
 }
 
 /** Throws 405 for a wrong method, and 404 for a wrong path. Fastify would use 404 for both. */
