@@ -16,6 +16,8 @@ export function nearest(word: string, known: readonly string[]): string | undefi
   let best: string | undefined;
   let bestEdits = allowedEdits + 1;
   for (const candidate of known) {
+    if (Math.abs(candidate.length - word.length) >= bestEdits) continue;
+
     const edits = editDistance(word.toLowerCase(), candidate);
     if (edits < bestEdits) {
       best = candidate;

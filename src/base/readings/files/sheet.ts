@@ -55,6 +55,7 @@ export class Sheet {
   private readonly cellsMin: number;
   /** Rows with the same cells in these columns belong to the same series. */
   private readonly keyColumns: readonly number[];
+  private readonly valueColumns: readonly number[];
   private readonly seriesByKey = new Map<string, readonly SheetSeries[]>();
 
   constructor(
@@ -75,6 +76,7 @@ export class Sheet {
     this.keyColumns = ["room", "sensor", "unit", ...namingRoles].flatMap(
       (role) => this.roles.get(role) ?? [],
     );
+    this.valueColumns = this.findValueColumns();
 
     // Accept short rows from Home Assistant, which fills the last columns only for thermostats.
     const usualLength = this.layout === "entities" ? 0 : (sample[0]?.length ?? 0);
@@ -142,7 +144,7 @@ export class Sheet {
     if (known !== undefined) return known;
     if (this.roles.has("room") && !isRoomName(this.cellFor(cells, "room"))) return undefined;
 
-    const added = this.findValueColumns().map((column) => this.addSeries(cells, column));
+    const added = this.valueColumns.map((column) => this.addSeries(cells, column));
     this.seriesByKey.set(key, added);
     return added;
   }
@@ -167,7 +169,7 @@ export class Sheet {
     const correction = { ...correctionByName, ...correctionByPosition };
 
     // If a row has several values, its "Unit" cell only applies to the "Value" column.
-    const hasUnitCell = column === this.roles.get("value") || this.findValueColumns().length === 1;
+    const hasUnitCell = column === this.roles.get("value") || this.valueColumns.length === 1;
     return {
       name,
       room: this.cellFor(cells, "room"),

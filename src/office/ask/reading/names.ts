@@ -22,6 +22,9 @@ type Name = readonly [words: Words, term: Omit<Term, "text">];
 /** Maps a room's name to a comma-separated list of other words for it. */
 type Synonyms = Readonly<Record<string, string>>;
 type Replacements = readonly (readonly [other: string, name: string])[];
+/** A name in a question, or the words between two names. */
+type Piece = Term | { readonly words: Words };
+type NameSearch = (words: Words) => ReturnType<typeof findFirstName>;
 
 /** An index of the names that the asker is allowed to know. */
 export class Names {
@@ -135,20 +138,12 @@ export class Names {
    * Splits a question at the exact names in it. "Is Ana in the lab" gives the words "is", a term
    * for Ana, the words "in the", and a term for the lab.
    */
-  findExact(words: Words): readonly (Term | { readonly words: Words })[] {
-    if (words.length === 0) return [];
-    const found =
-      findFirstName(words, this.pis) ??
-      this.findExactRoom(words) ??
-      findFirstName(words, this.others);
-    if (found === undefined) return [{ words }];
-
-    const { at, length, term } = found;
-    return [
-      ...this.findExact(words.slice(0, at)),
-      { ...term, text: words.slice(at, at + length).join(" ") },
-      ...this.findExact(words.slice(at + length)),
-    ];
+  findExact(words: Words): readonly Piece[] {
+    return splitAtNames(words, [
+      (part) => findFirstName(part, this.pis),
+      (part) => this.findExactRoom(part),
+      (part) => findFirstName(part, this.others),
+    ]);
   }
 
   /**
@@ -216,6 +211,24 @@ export class Names {
     const found = this.rooms.findIn(words);
     return found && { ...found, term: { tags: ["roomName"], rooms: found.rooms } as const };
   }
+}
+
+/** Splits words at the names that the first search finds, and the rest with the other searches. */
+function splitAtNames(words: Words, searches: readonly NameSearch[]): readonly Piece[] {
+  if (words.length === 0) return [];
+
+  const [search, ...laterSearches] = searches;
+  if (search === undefined) return [{ words }];
+
+  const found = search(words);
+  if (found === undefined) return splitAtNames(words, laterSearches);
+
+  const { at, length, term } = found;
+  return [
+    ...splitAtNames(words.slice(0, at), searches),
+    { ...term, text: words.slice(at, at + length).join(" ") },
+    ...splitAtNames(words.slice(at + length), searches),
+  ];
 }
 
 /** Returns the position, length and term of the first of `names` that occurs in `words`. */
