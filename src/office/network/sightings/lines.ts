@@ -35,6 +35,8 @@ export interface ListedHost {
 }
 
 const LINE_LENGTH_MAX = 1_000;
+/** Only a report of nearly empty lines can have more, and reading it would block a Pi. */
+const LINES_MAX = 20_000;
 /** The first word, or six pairs of digits with spaces between them, as SNMP tools print them. */
 const MAC_FIELD = /^(?:[\da-f]{2} ){5}[\da-f]{2}(?![^\s,;])|^[^\s,;]*/i;
 const SEPARATORS = /[\s,;"]+/;
@@ -66,6 +68,8 @@ const UNREADABLE =
 const LONG_LINE =
   "The report was ignored, because a line is too long. Print one line for each host, with its " +
   "MAC address and its IP address. For JSON, you can use jq to do this.";
+const TOO_MANY_LINES =
+  "The report was ignored, because it has too many lines. Print one line for each host.";
 const NO_LEGEND =
   "The report was ignored, because it has single-letter flags without a legend. Use the form of " +
   "your command that explains its flags, or select the connected hosts and print only their " +
@@ -87,6 +91,8 @@ interface ParsedReport {
 
 /** Returns the hosts of a report, or a message that explains why the whole report is unusable. */
 export function parseSightings(sent: readonly SentSighting[]): Result<ParsedReport> {
+  if (sent.length > LINES_MAX) return err(TOO_MANY_LINES);
+
   // An item is a line of text, or an object from a JSON report. Objects become empty lines here, so
   // that the numbering stays the same, and are validated further down.
   const allLines = sent.map((item, index) =>

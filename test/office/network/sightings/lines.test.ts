@@ -172,3 +172,10 @@ test("the API accepts sightings as JSON, or as text the way curl and wget send i
   const json = JSON.stringify({ sightings: [{ mac: "?" }, { mac: MAC, ip: null }] });
   assert.deepEqual(await post(json, "application/json"), ["Router", 1, [1]]);
 });
+
+test("a report with a flood of empty lines is refused", () => {
+  const parsed = parseSightings(`${MAC}${"\n".repeat(250_000)}`.split("\n"));
+
+  assert.ok(!parsed.ok);
+  assert.match(parsed.error, /too many lines/);
+});
