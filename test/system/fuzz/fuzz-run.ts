@@ -33,7 +33,7 @@ export interface FuzzPlan {
   readonly count: number;
   /** Runs only this input, to repeat a failure. */
   readonly only?: number | undefined;
-  /** Time limit per input in milliseconds. Default: INPUT_MS_MAX. */
+  /** Time limit per input in milliseconds. Default: the parser's own limit. */
   readonly msMax?: number;
   readonly progress?: (done: number) => void;
 }
@@ -100,7 +100,7 @@ async function feed(
   target: FuzzTarget,
   input: Uint8Array,
   replay: string,
-  msMax = INPUT_MS_MAX,
+  msMax = target.msMax ?? INPUT_MS_MAX,
 ): Promise<number> {
   let tookMs = Number.POSITIVE_INFINITY;
   for (let tries = 0; tries < SLOW_TRIES && tookMs > msMax; tries++) {

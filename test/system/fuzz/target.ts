@@ -8,6 +8,8 @@ export interface FuzzTarget {
   readonly words?: readonly string[];
   /** Longest input. Default: INPUT_BYTES_MAX. */
   readonly bytesMax?: number;
+  /** The time limit for one input, in milliseconds. Default: INPUT_MS_MAX. */
+  readonly msMax?: number;
   /** Runs the parser and checks its result. Throws if something is wrong. */
   take(input: Uint8Array): void | Promise<void>;
   /** Closes servers and sockets. */

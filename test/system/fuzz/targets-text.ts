@@ -29,6 +29,8 @@ const config: FuzzTarget = {
   form: "text",
   // Only the Pi's owner writes this file, so a long one may be slow.
   bytesMax: 1024,
+  // The YAML library needs over 100 ms to refuse a thousand nested brackets.
+  msMax: 500,
   words: ["node", "mesh", "api", "https", "peers", "10s", "5min", "0.0.0.0:1", "off"],
   take: async (input) => {
     const text = fromUtf8(input);
@@ -139,6 +141,8 @@ const neighbours: FuzzTarget = {
 const hostLists: FuzzTarget = {
   name: "host-list",
   form: "text",
+  // The longest inputs list over 2,000 hosts, and reading those takes about 100 ms.
+  msMax: 300,
   words: ["3c:22:fb:01:02:03", "3c22.fb01.0204", "10.0.0.7", "fe80::7", "STALE", "mac=", "state"],
   take: (input) => {
     const text = textOf(input);
