@@ -16,6 +16,8 @@ const UNIX = /^[12]\d{9}(\d{3}){0,3}([.,]\d+)?$/;
 /** Splits a date such as "2026-03-24", "MAR 24, 2026" or "24-MAR-26" from the time after it. */
 const DATE_AND_CLOCK =
   /^(\d+[./-]\d+[./-]\d+|[A-Z]+\.? \d+,? \d{4}|\d+[ /-][A-Z]+[ /-]\d+)(?:[T,\s_-]+(?:AT )?(.*))?$/;
+/** The shape of a name such as "Europe/Lisbon". Looking a name up is slow. */
+const ZONE_NAME = /^[A-Z]{2,}\/[A-Z][\w/+-]+$/i;
 const ZONE_IN_HEADING = /(?<![A-Z])(?:UTC|GMT)(?![A-Z])(?: ?([+-]\d\d?(?::?\d\d)?))?/i;
 /** These find "Europe/Lisbon", "(+01:00)", "time_cet" and "AEST" in a heading. */
 const OTHER_ZONES_IN_HEADING = [
@@ -176,7 +178,9 @@ export class TimeReader {
     const zone = clock.zone || this.headingZone || this.rowZone;
     if (zone === "") return this.placeInZone(this.dayMs, clock.sinceMidnightMs);
 
-    if (zone.includes("/")) return this.placeInNamedZone(zone, this.dayMs, clock.sinceMidnightMs);
+    if (ZONE_NAME.test(zone)) {
+      return this.placeInNamedZone(zone, this.dayMs, clock.sinceMidnightMs);
+    }
 
     const offsetMs = parseOffset(zone.toUpperCase());
     return offsetMs === undefined ? undefined : this.dayMs + clock.sinceMidnightMs - offsetMs;
