@@ -197,11 +197,13 @@ class History {
     this.recent = this.recent.filter(({ atMs }) => site.nowMs - atMs <= NOTICE_MS);
     this.recent.push({ shown, atMs: site.nowMs });
 
+    const otherSides = site.groups.filter((group) => !group.includes(pi));
     return {
       ledger: site.ledgerOf(pi),
       shown,
       recentlyShown: this.recent.map((earlier) => earlier.shown),
       probes: site.readProbes(),
+      partitioned: otherSides.flat().map(({ host }) => host.id),
     };
   }
 

@@ -25,6 +25,8 @@ export interface Situation {
   readonly probes: ReadonlyMap<unknown, Probe>;
   /** The settings that the Pis have shown within the time that it takes to notice a dead Pi. */
   readonly recentlyShown: readonly Shown[];
+  /** The IDs of the running Pis on the other side of a partition. */
+  readonly partitioned: readonly unknown[];
 }
 
 /** A reason for a relay to be on. Unless it is certain, the relay may also be off. */
@@ -98,7 +100,7 @@ function demandBelow(
   limitDegC: number,
   reason: Demand["reason"],
   room: unknown,
-  { ledger, shown, probes, recentlyShown }: Situation,
+  { ledger, shown, probes, recentlyShown, partitioned }: Situation,
 ): Demand[] {
   const counting = listThings(shown, "device/").flatMap(({ key, fields }) => {
     const probe = probes.get(fields.id);
@@ -106,7 +108,9 @@ function demandBelow(
     if (probe === undefined) return [];
 
     // If a probe is moved just after its Pi has died, its last reading is still of its former room.
-    const wasInRoom = probe.degC === undefined && recentlyShown.some(isInRoom);
+    // A Pi behind a partition can't be told from a dead one.
+    const isSilent = probe.degC === undefined || partitioned.includes(fields.node);
+    const wasInRoom = isSilent && recentlyShown.some(isInRoom);
     if (!isInRoom(shown) && !wasInRoom) return [];
 
     const isChosen = ledger.latest(key, "counts_for_room").length > 0;
