@@ -80,7 +80,7 @@ test("changes on two Pis that can't reach each other are merged or shown", {
 }, async (context) => {
   const office = await RealOffice.start(context, ["lab-pi", "hall-pi"]);
   const [lab = assert.fail(), hall = assert.fail()] = office.nodes;
-  const deleted = await addPlug(context, lab, { name: "Old heater" });
+  const deleted = await addPlug(context, lab, { name: "Old heater", room: "lab" });
   const retyped = await addPlug(context, lab, { name: "Kettle" });
   const limited = await addPlug(context, lab, { name: "Fan heater" });
   await lab.send("PATCH", "/v1/thermostats/lab", { mode: "heat" });
