@@ -35,7 +35,7 @@ export interface ListedHost {
 }
 
 const LINE_LENGTH_MAX = 1_000;
-/** Only a report of nearly empty lines can have more, and reading it would block a Pi. */
+/** Real reports have far fewer lines. Without a limit, a flood of empty lines would block a Pi. */
 const LINES_MAX = 20_000;
 /** The first word, or six pairs of digits with spaces between them, as SNMP tools print them. */
 const MAC_FIELD = /^(?:[\da-f]{2} ){5}[\da-f]{2}(?![^\s,;])|^[^\s,;]*/i;
