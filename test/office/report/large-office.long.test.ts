@@ -54,6 +54,18 @@ function processorMs(): number {
   return (user + system) / 1_000;
 }
 
+/**
+ * Returns an upper bound for how long `work` kept the event loop busy, in milliseconds. Processor
+ * time also counts V8's background threads, and elapsed time also counts other programs, so the
+ * smaller of the two is closer.
+ */
+async function measureBlocking(work: () => Promise<void>): Promise<number> {
+  const usedBeforeMs = processorMs();
+  const startMs = performance.now();
+  await work();
+  return Math.min(processorMs() - usedBeforeMs, performance.now() - startMs);
+}
+
 test("a monthly report of 300 rooms takes under 2 s of processor time, and yields often", async (t) => {
   const office = new MemoryOffice(t);
   const pi = await office.add("lab-pi", "room-0", "history: { keep: all }");
@@ -76,9 +88,8 @@ test("a monthly report of 300 rooms takes under 2 s of processor time, and yield
       });
 
     while (text === "") {
-      const beforeMs = processorMs();
-      await office.run(0.01);
-      turnMs = Math.max(turnMs, processorMs() - beforeMs);
+      const blockedMs = await measureBlocking(() => office.run(0.01));
+      turnMs = Math.max(turnMs, blockedMs);
     }
 
     const allMs = processorMs() - startMs;
