@@ -167,10 +167,15 @@ function withChangeUnderWay(
  * the pin or to start the timer.
  */
 function isUncommanded(machine: SwitchMachine, { nowMs, competitors }: Occasion): boolean {
-  const { commands, state, trip } = machine;
+  const { commands, contact, device, state, trip } = machine;
   if (commands.sent === state || trip.name === "tripped") return false;
   if (isTimerEnding(machine, nowMs)) return false;
   if (isBlind(machine) || commands.last?.awaitsConfirmation) return true;
+
+  // A command would erase the device's record of the press. Another Pi needs that record if a
+  // partition has just begun, and the safe state needs no timer.
+  const wasPressed = contact.name === "reporting" && contact.status.cause === "button";
+  if (wasPressed && state === device.safe) return false;
 
   // During a partition, our command could cross with that of a competing controller, or hide a
   // button press from it.
