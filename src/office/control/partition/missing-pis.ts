@@ -59,6 +59,8 @@ export class MissingPis {
   private longFreezeEndedMs: Millis = Number.NEGATIVE_INFINITY;
   /** The time of the last poll at which some Pi was unreachable. */
   private lastUnreachableMs: Millis = Number.NEGATIVE_INFINITY;
+  /** Whether some Pi was unreachable at the latest poll, but didn't count as silent yet. */
+  private hasUndecidedPi = false;
   /** The number of absent Pis plus the number of silent Pis, and when that sum last grew. */
   private lostPis = { count: 0, grownMs: Number.NEGATIVE_INFINITY };
 
@@ -75,13 +77,12 @@ export class MissingPis {
   }
 
   /**
-   * Whether a long freeze has just ended, and some Pi was unreachable at the latest poll. That Pi
-   * may have failed during the freeze without counting as silent yet, so readings can't be trusted.
+   * Whether a long freeze has just ended, and an unreachable Pi doesn't count as silent yet. That
+   * Pi may have failed during the freeze, so readings can't be trusted.
    */
   get isWaking(): boolean {
-    const { longFreezeEndedMs, lastUnreachableMs, polledMs, context } = this;
-    const isStillMissing = lastUnreachableMs === polledMs;
-    return isStillMissing && context.clock.monotonicMs() < longFreezeEndedMs + WAKING_MS.pis;
+    const { longFreezeEndedMs, hasUndecidedPi, context } = this;
+    return hasUndecidedPi && context.clock.monotonicMs() < longFreezeEndedMs + WAKING_MS.pis;
   }
 
   /** Returns the current competitors. Call it every few seconds, and before each decision. */
@@ -94,12 +95,15 @@ export class MissingPis {
     if (gapMs > FROZEN_MS) this.freezeEndedMs = nowMs;
     if (gapMs > SILENT_MS) this.longFreezeEndedMs = nowMs;
     this.polledMs = nowMs;
-    if (unreachedNodes(replica, self, nowMs).length > 0) this.lastUnreachableMs = nowMs;
+
+    const unreached = unreachedNodes(replica, self, nowMs);
+    const silent = silentNodes(replica, self, nowMs);
+    if (unreached.length > 0) this.lastUnreachableMs = nowMs;
+    this.hasUndecidedPi = unreached.some(({ id }) => !silent.includes(id));
 
     // The other side may switch the device twice: when it takes over from an "absent" Pi, and when
     // the readings of a "silent" Pi become stale. We therefore count both stages.
-    const count =
-      absentNodes(replica, self, nowMs).length + silentNodes(replica, self, nowMs).length;
+    const count = absentNodes(replica, self, nowMs).length + silent.length;
     this.lostPis = { count, grownMs: count > this.lostPis.count ? nowMs : this.lostPis.grownMs };
     return this.snapshot(nowMs);
   }
@@ -107,8 +111,11 @@ export class MissingPis {
   private snapshot(nowMs: Millis): Competitors {
     const { lastUnreachableMs, freezeEndedMs } = this;
     const { count, grownMs } = this.lostPis;
+    // A freeze separates this Pi from the others just as a partition does.
+    const lastApartMs = Math.max(lastUnreachableMs, freezeEndedMs);
+
     return {
-      maySwitchSince: (sinceMs) => sinceMs < lastUnreachableMs + RELEASE_MS,
+      maySwitchSince: (sinceMs) => sinceMs < lastApartMs + RELEASE_MS,
       wasFrozenSince: (sinceMs) => sinceMs < freezeEndedMs,
       mayFailOver: (readMs) => count > 0 && nowMs < Math.max(readMs, grownMs) + FAILOVER_MS,
     };

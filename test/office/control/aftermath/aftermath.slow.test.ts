@@ -4,7 +4,7 @@ import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { playAftermath } from "./aftermath.ts";
 import { DEGC, HeatedRooms, PLUGS } from "./heated-rooms.ts";
 
-for (const seed of [7, 123, 164, 255, 395]) {
+for (const seed of [7, 123, 155, 164, 255, 395, 470, 473]) {
   test(`no room is left too hot or too cold after random failures (seed ${seed})`, (context) =>
     playAftermath(context, seed));
 }
