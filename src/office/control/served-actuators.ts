@@ -141,12 +141,24 @@ export class ServedActuators implements Service {
     };
 
     let isUnsaved = false;
+    // A Pi that has lost a plug's MAC address would accept any plug at its IP address. Every row
+    // repeats the MAC address, so we only save when it is new.
+    const knownPlugs = new Map<string, string>();
+    const noteNewPlug = (entry: Entry) => {
+      const plug = actuatorTable.read(entry)?.value?.plug;
+      if (plug === undefined) return;
+      const addresses = `${plug.address} ${plug.mac}`;
+      isUnsaved ||= knownPlugs.get(entry.key) !== addresses;
+      knownPlugs.set(entry.key, addresses);
+    };
+
     mesh.every(SECOND_MS, () => {
       if (isUnsaved) mesh.saveAll();
       isUnsaved = false;
     });
     mesh.onEntries((entries) => {
       isUnsaved ||= entries.some(mustBeSaved);
+      for (const entry of entries) noteNewPlug(entry);
       if (entries.some(changesOverride)) this.pollIn(0);
       else if (this.drivers.opened.size > 0) this.checkRoomsOf(entries);
     });

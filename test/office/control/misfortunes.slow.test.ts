@@ -7,7 +7,7 @@ import { deviceTable } from "#office/devices/tables";
 import { simRemoval } from "../../simulator/trust.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { problemPattern } from "../../support/problems.ts";
-import { heatedByPlug, MODELS, PAUSE_MS, RUN_MS } from "./plug-office.ts";
+import { ADDRESS, heatedByPlug, MODELS, PAUSE_MS, RUN_MS } from "./plug-office.ts";
 import { playMisfortunes } from "./unlucky-office.ts";
 
 for (const [seed, what] of [
@@ -66,6 +66,31 @@ test("a Pi remembers that another Pi's plug has tripped, even after a power cut 
   await desk.start();
   await run(100 * SECOND_MS);
   assert.deepEqual([(await shown()).reason.type, plug.changes], ["tripped", ["on", "off"]]);
+});
+
+test("a Pi remembers the MAC address of another Pi's new plug after a power cut of all Pis", async (context) => {
+  const office = new MemoryOffice(context);
+  const plug = office.addPlug(ADDRESS, "shelly1");
+  const stranger = office.addPlug("192.0.2.51", "shelly1", { mac: "A8032A000002" });
+  const lab = await office.add("lab-0", "lab");
+  const desk = await office.add("desk-1", "desk");
+  // The plug only responds after both Pis have saved its settings.
+  lab.reachesPlugs = false;
+  await lab.addDevices({
+    actuators: [{ name: "lamp", kind: "light", platform: "shelly", address: ADDRESS }],
+  });
+  await office.run(5 * SECOND_MS);
+  for (const pi of office.pis) pi.context.mesh.saveAll();
+  lab.reachesPlugs = true;
+  await office.run(10 * SECOND_MS);
+  for (const pi of office.pis) pi.kill("powerCut");
+
+  office.lan.swap(ADDRESS, "192.0.2.51");
+  await desk.start();
+  await office.run(100 * SECOND_MS);
+  await desk.switch("lab", "lamp", { state: "on" });
+  await office.run(15 * SECOND_MS);
+  assert.deepEqual([plug.changes, stranger.changes], [["on"], []]);
 });
 
 test("a trip applies again when the only Pi that knows of it returns, until it is reset", async (context) => {
