@@ -109,6 +109,10 @@ export async function playMisfortunes(test: TestContext, seed: number, spanMs: M
     one.knownMs.clear();
     one.resetMs = nowMs();
   };
+  /** A Pi that missed or lost this reset still shows the old trip, which doesn't make it a new one. */
+  const isResetAtPlug = ({ plug }: Plug) =>
+    plug.history.findLastIndex(({ state, source }) => state === "on" && source === "button") >
+    plug.history.findLastIndex(({ source }) => source === "overpower");
   const misfortunes: Record<string, (pi: MemoryPi, one: Plug) => unknown> = {
     kill: (pi) => stop(pi, "kill"),
     unplug: (pi) => stop(pi, "powerCut"),
@@ -237,7 +241,7 @@ export async function playMisfortunes(test: TestContext, seed: number, spanMs: M
         const { state, reason, node } = shown.find(({ actuator }) => actuator === id) ?? {};
         // A person's request may still be on its way.
         const isTripped = reason?.type === "tripped" && state === "off" && last?.state === "off";
-        if (one && isTripped && last.atMs > one.resetMs) {
+        if (one && isTripped && last.atMs > one.resetMs && !isResetAtPlug(one)) {
           one.trippedMs = Math.min(one.trippedMs, nowMs());
           if (!one.knownMs.has(pi)) one.knownMs.set(pi, nowMs());
         }
