@@ -6,7 +6,11 @@ import test from "node:test";
 import { fault } from "#base/problems/fault";
 import type { Switched } from "#base/readings/actuator";
 import { initialMachine } from "#office/control/machine/states";
-import { type SwitchMachineEvent, transition } from "#office/control/machine/transition";
+import {
+  type SwitchMachineEvent,
+  type SwitchStep,
+  transition,
+} from "#office/control/machine/transition";
 import { NO_COMPETITORS } from "#office/control/partition/missing-pis";
 import { HEATER, roomAt } from "./control-cases.ts";
 
@@ -18,7 +22,7 @@ const PLUG = {
   openedMs: 0,
 } as const;
 const NOW = { nowMs: 0, competitors: NO_COMPETITORS };
-const COLD: SwitchMachineEvent = {
+const COLD: Extract<SwitchMachineEvent, { type: "check" }> = {
   type: "check",
   ...NOW,
   policy: HEATER,
@@ -84,4 +88,39 @@ test("a device that is being closed gets no further calls until it is set to its
     "closed unknown switch-off release disconnect",
     "closed unknown",
   ]);
+});
+
+/** Reads a plug that has been on since the time 0, and returns the effects of the last check. */
+function readRunningPlug(
+  reads: readonly { askedMs: number; nowMs: number; timerLeftMs?: number }[],
+) {
+  const former = { sinceMs: 0, knownMs: 0, request: undefined, tripped: undefined };
+  let step: SwitchStep = { machine: initialMachine(PLUG, { ...former, state: "on" }), effects: [] };
+
+  for (const { askedMs, nowMs, timerLeftMs } of reads) {
+    const status = { state: "on", timerLeftMs } as const;
+    step = transition(step.machine, { ...COLD, nowMs: askedMs });
+    step = transition(step.machine, { type: "read-answered", ...NOW, status, nowMs });
+    step = transition(step.machine, { ...COLD, nowMs });
+  }
+  return step.effects;
+}
+
+test("a plug's timer isn't renewed in the last seconds of the maximum run time", () => {
+  const effectsWith = (runLeftMs: number) => {
+    const nowMs = HEATER.maxRunTimeMs - runLeftMs;
+    return readRunningPlug([{ askedMs: nowMs, nowMs, timerLeftMs: 60_000 }]);
+  };
+
+  assert.deepEqual(effectsWith(20_000), [{ type: "switch", to: "on", forMs: 20_000 }]);
+  assert.deepEqual(effectsWith(1_000), []);
+});
+
+test("a plug whose timer expires during a slow read isn't switched on again", () => {
+  const effects = readRunningPlug([
+    { askedMs: 0, nowMs: 5_000, timerLeftMs: 6_000 },
+    { askedMs: 5_000, nowMs: 10_000 },
+  ]);
+
+  assert.deepEqual(effects, []);
 });

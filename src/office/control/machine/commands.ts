@@ -166,10 +166,10 @@ function withChangeUnderWay(
  * Whether the device reached its state without a command from us. It then needs one anyway, to set
  * the pin or to start the timer.
  */
-function isUncommanded(machine: SwitchMachine, { nowMs, competitors }: Occasion): boolean {
+function isUncommanded(machine: SwitchMachine, { nowMs, policy, competitors }: Occasion): boolean {
   const { commands, contact, device, state, trip } = machine;
   if (commands.sent === state || trip.name === "tripped") return false;
-  if (isTimerEnding(machine, nowMs)) return false;
+  if (isTimerEnding(machine, nowMs, policy)) return false;
   if (isBlind(machine) || commands.last?.awaitsConfirmation) return true;
 
   // A command would erase the device's record of the press. Another Pi needs that record if a
@@ -216,11 +216,12 @@ function isLeftToCompetitors(
 /** Returns when to renew the device's timer, which is normally when half of it is left. */
 function timerRenewalAtMs(machine: SwitchMachine, { nowMs, policy }: Moment): Millis {
   const { state, sinceMs, timerEndsMs, trip } = machine;
+  if (isTimerEnding(machine, nowMs, policy)) return NEVER;
   if (timerEndsMs === NEVER) return trip.name === "tripped" ? NEVER : nowMs;
 
   const endsAtMaxRunTime =
     state === "on" && timerEndsMs >= sinceMs + policy.maxRunTimeMs - SLACK_MS;
-  if (endsAtMaxRunTime || isTimerEnding(machine, nowMs)) return NEVER;
+  if (endsAtMaxRunTime) return NEVER;
 
   return timerEndsMs - RENEWAL_LEAD_MS;
 }
@@ -249,8 +250,12 @@ function blindRepeatAtMs(machine: SwitchMachine, { nowMs, policy, hasOtherState 
 
 /**
  * Whether the timer is about to expire. A renewal might then arrive just after the device has
- * switched off, and switch it on again before its minimum off time is over.
+ * switched off, and switch it on again before its minimum off time is over. The same goes for the
+ * short timer that a renewal would set at the end of the maximum run time, because a Tasmota plug
+ * gets its timer first, and "on" in a separate request.
  */
-function isTimerEnding({ timerEndsMs }: SwitchMachine, nowMs: Millis): boolean {
-  return nowMs > timerEndsMs - ANSWER_MS_MAX;
+function isTimerEnding(machine: SwitchMachine, nowMs: Millis, policy: ActuatorPolicy): boolean {
+  const { device, state, sinceMs, timerEndsMs } = machine;
+  const runEndsMs = device.hasTimer && state === "on" ? sinceMs + policy.maxRunTimeMs : NEVER;
+  return nowMs > Math.min(timerEndsMs, runEndsMs) - ANSWER_MS_MAX;
 }

@@ -212,7 +212,8 @@ function noteTimer(
     return { ...machine, timerEndsMs: report.askedMs + timerLeftMs };
   }
 
-  const isOver = isSafe || hasRestarted || report.nowMs > expectedEndMs + SLACK_MS;
+  // The timer may have expired during a slow read, after the device had reported its state.
+  const isOver = isSafe || hasRestarted || report.askedMs > expectedEndMs + SLACK_MS;
   return isOver && machine.timerEndsMs !== NEVER ? { ...machine, timerEndsMs: NEVER } : machine;
 }
 
