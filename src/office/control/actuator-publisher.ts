@@ -18,7 +18,7 @@ import type { Fault } from "#base/problems/fault";
 import { deviceFault } from "#base/problems/fault-error";
 import type { Switched } from "#base/readings/actuator";
 import type { Kind } from "#base/readings/kind";
-import { type Clock, MINUTE_MS, type Millis } from "#base/time/time";
+import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
 import { failSafeOf } from "#firmware-bridge/actuators/catalogue";
 import {
@@ -206,6 +206,8 @@ export class ActuatorPublisher {
         heard?.wallMs,
         heard?.isLost,
         state === "on" && isInNetwork(device) && fingerprintPis(context),
+        // The start of a run can be corrected after a network partition.
+        state === "on" && Math.round(control.sinceMs / SECOND_MS),
       ],
       // The reason is included so that people immediately see a new target take effect.
       [

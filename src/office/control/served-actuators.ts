@@ -55,6 +55,7 @@ import { OwnValve } from "./own-valve.ts";
 import { MissingPis, NO_COMPETITORS } from "./partition/missing-pis.ts";
 import { continuePause } from "./partition/pauses.ts";
 import { comparePresses } from "./partition/presses.ts";
+import { continueRun, type Takeover } from "./partition/runs.ts";
 import { ruleTime } from "./rules.ts";
 import { createSwitchEvent } from "./switch-event.ts";
 import { SWITCH_EVENTS_MAX, switchEventTable, switchTable } from "./tables.ts";
@@ -89,6 +90,7 @@ interface OpenActuator {
   readonly effect: EffectWatch;
   /** Restricts a heater that has run for its maximum time without warming a very cold room. */
   readonly limit: RunLimit;
+  readonly takeover: Takeover;
   /** The inputs and the decision of the last check. */
   checked?: Checked;
   /** A decision that is being sent to a lamp, and the deadline for writing it. */
@@ -318,7 +320,8 @@ export class ServedActuators implements Service {
       effect.reset();
     });
 
-    const actuator: OpenActuator = { device, control, publisher, request, effect, limit };
+    const takeover = { atMs: this.nowMs(), former: former?.value };
+    const actuator: OpenActuator = { device, control, publisher, request, effect, limit, takeover };
     this.check(actuator);
     return actuator;
   }
@@ -385,6 +388,7 @@ export class ServedActuators implements Service {
     const heard = actuator.request.apply(device, room);
     comparePresses(this.context, device, control, heard?.wallMs);
     continuePause(this.context, device, control, competitors);
+    continueRun(this.context, device, control, actuator.takeover);
     const isClone = mesh.isClone;
     if (isClone) control.handle({ type: "override-changed", request: undefined });
 

@@ -11,6 +11,7 @@ import { ADDRESS, heatedByPlug, MODELS, PAUSE_MS, RUN_MS } from "./plug-office.t
 import { playMisfortunes } from "./unlucky-office.ts";
 
 for (const [seed, what] of [
+  [9, "a Pi that only learns after a partition when a run began"],
   [30, "a Pi from a backup during a run"],
   [45, "a row that comes back late"],
   [48, "a slow plug whose timer is about to end"],

@@ -78,7 +78,9 @@ export type OfficeEvent =
   | { readonly type: "trip-learned"; readonly protection: string }
   | { readonly type: "trip-reset" }
   /** Another Pi switched the device off at this time, so the pause can't have begun earlier. */
-  | { readonly type: "pause-learned"; readonly sinceMs: Millis };
+  | { readonly type: "pause-learned"; readonly sinceMs: Millis }
+  /** Another Pi knows that the device was on at this time, so the run can't have begun later. */
+  | { readonly type: "run-learned"; readonly sinceMs: Millis };
 
 /** Returns the state after an event from a person or another Pi. */
 export function afterOfficeEvent<Core extends ControlCore>(core: Core, event: OfficeEvent): Core {
@@ -91,6 +93,8 @@ export function afterOfficeEvent<Core extends ControlCore>(core: Core, event: Of
       return core.trip.name === "tripped" ? { ...core, trip: { name: "reset" } } : core;
     case "pause-learned":
       return { ...core, sinceMs: Math.max(core.sinceMs, event.sinceMs) };
+    case "run-learned":
+      return { ...core, sinceMs: Math.min(core.sinceMs, event.sinceMs) };
     case "foreign-run-overruled":
       // Only a switch tracks the runs that this Pi didn't start, so `transition.ts` handles this.
       return core;

@@ -58,6 +58,7 @@ function everyEvent(type: DeviceType, nowMs: number): readonly ValveEvent[] {
     "trip-learned": { protection: "overload" },
     "trip-reset": {},
     "pause-learned": { sinceMs: nowMs },
+    "run-learned": { sinceMs: nowMs },
     stop: {},
     close: { how: "removed" },
   };
