@@ -81,10 +81,13 @@ export class TasmotaActuator implements ActuatorDriver {
   async switch(state: Switched, forMs: Millis): Promise<void> {
     const { isTimerInverted } = await this.findAndReadPlug();
     const sendPowerCommand = () =>
-      this.command(`Power${this.config.channel + 1} ${state}`, v.unknown());
+      this.command(`Power${this.config.channel + 1} ${state}`, v.looseObject({}));
     if (state === "off") {
-      await sendPowerCommand();
+      const [word] = Object.values(await sendPowerCommand());
       this.loadW = 0;
+      // Setting the timer restarts it, so each "off" that the plug ignores would extend its run.
+      const mayBeOn = parseOnOff(String(word)) !== "off";
+      if (mayBeOn && this.hasTimer && (await this.isRunningOnTimer())) return;
     }
 
     if (this.hasTimer) {
@@ -165,6 +168,15 @@ export class TasmotaActuator implements ActuatorDriver {
     if (typeof limitW === "number" && limitW > 0 && this.loadW > limitW) return "overload";
     this.loadW = 0;
     return undefined;
+  }
+
+  /** Whether the plug is on, and its timer will switch it off within `BUTTON_RUN_MS`. */
+  private async isRunningOnTimer(): Promise<boolean> {
+    const { state, isTimerInverted } = await this.findAndReadPlug();
+    if (state === "off" || isTimerInverted) return false;
+
+    const { Set: pulse = 0, Remaining = 0 } = (await this.pulseTime("")) ?? {};
+    return pulse > 0 && pulseTimeToSeconds(Remaining) * SECOND_MS <= BUTTON_RUN_MS;
   }
 
   /** Sets the timer if `argument` is a space and a number. An empty string only reads the timer. */

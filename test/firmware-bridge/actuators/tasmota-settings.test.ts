@@ -6,7 +6,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import test from "node:test";
 import { fault } from "#base/problems/fault";
-import { MINUTE_MS } from "#base/time/time";
+import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { PlugNetwork } from "../../support/fakes/plug-network.ts";
 import { FakePlug, type PlugOptions } from "../../support/fakes/plugs.ts";
 import { driverFor } from "./plug-driver.ts";
@@ -53,4 +53,23 @@ test("the error for a Tasmota whose HTTP API is off names the setting that turns
   await assert.rejects(driverFor("tasmota", { address }).read(), {
     fault: fault("plug-setting-wrong", { command: "SetOption128 1" }),
   });
+});
+
+test("the timer ends the run of a Tasmota that ignores repeated commands to switch off", async () => {
+  for (const stateText of [
+    { off: "OFF", on: "ON" },
+    { off: "AUS", on: "EIN" },
+  ]) {
+    for (const hasTimer of [true, false]) {
+      let nowMs = 0;
+      const { plug, driver } = setUp({ nowMs: () => nowMs });
+      plug.tasmota.stateText = stateText;
+      if (hasTimer) await driver.switch("on", 2 * MINUTE_MS);
+      else plug.press();
+
+      plug.fault = "locked";
+      for (; nowMs < 3 * MINUTE_MS; nowMs += 5 * SECOND_MS) await driver.switch("off", MINUTE_MS);
+      assert.deepEqual(plug.history.at(-1), { state: "off", atMs: 2 * MINUTE_MS, source: "timer" });
+    }
+  }
 });
