@@ -7,6 +7,7 @@ import type { OverlayParameters } from "#mesh/protocol/overlay/parameters";
 import { TTL_MAX } from "#mesh/protocol/overlay/parameters";
 import { compareDots, type Dot, type Entry, writeOf } from "#mesh/protocol/replica/entry";
 import type { MergedWrites } from "#mesh/protocol/replica/merged-writes";
+import type { OriginState } from "#mesh/protocol/replica/origin-state";
 import { components, type Graph, oneSided } from "./graph.ts";
 import type { SimHost, SimProcess } from "./host.ts";
 import { Violation } from "./violation.ts";
@@ -132,7 +133,10 @@ export class Checks {
     if (before !== undefined && compareDots(dot, before) < 0) {
       // A deletion ends only the writes that its node knew. One that it lost in a power cut can
       // come back from another node.
-      const wasKnown = this.knownAtDeletion.get(nameOf(origin, before))?.has(dot) ?? true;
+      const knownWrites =
+        this.knownAtDeletion.get(nameOf(origin, before)) ??
+        findKnownAtDrop(process.replica.state(origin), before);
+      const wasKnown = knownWrites?.has(dot) ?? true;
       const what = `${key} of ${shortId(origin)} at ${host.name}`;
       if (wasKnown) throw new Violation("reads never go back", what);
     }
@@ -142,6 +146,21 @@ export class Checks {
     }
     ofOrigin.set(key, dot);
   }
+}
+
+/**
+ * A restart deletes some keys without a tombstone, by not copying them (see `afterRestart`). If
+ * that happened to `write`, returns the writes that its node has merged.
+ */
+function findKnownAtDrop(state: OriginState | undefined, write: Dot): MergedWrites | undefined {
+  if (state === undefined) return undefined;
+
+  const merged: MergedWrites = Reflect.get(state, "merged");
+  if (!merged.has(write)) return undefined;
+
+  const rows = [...state.rows.values()];
+  const wasCopied = rows.some(({ entry }) => compareDots(writeOf(entry), write) === 0);
+  return wasCopied ? undefined : merged;
 }
 
 function nameOf(origin: NodeId, { incarnation, seq }: Dot): string {
