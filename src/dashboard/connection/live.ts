@@ -17,6 +17,7 @@ import { REMOVED_STATUS } from "#base/removed";
 import { parseJson } from "#base/text/json";
 import { credential } from "./credential.ts";
 import type { LiveMessage, LiveShow, LiveSnapshot } from "./live-messages.ts";
+import { waitForRenewal } from "./requests.ts";
 import {
   ACCESS_PATH,
   abortRequests,
@@ -141,6 +142,10 @@ export class LiveClient {
     const { round } = this;
     const current = credential.value;
     if (current === undefined) return this.open(origin, []);
+
+    // A Pi closes the socket when the user changes their password. Don't fail over at that point,
+    // because a Pi that still accepts the old session would refuse the new one.
+    await waitForRenewal();
 
     const office = await officeAt(origin);
     if (round !== this.round) return;

@@ -133,13 +133,19 @@ export async function apiFetch(path: string, options: RequestOptions = {}): Prom
 
   // Wait in case a password change is replacing the session. `noteRefusal` then sets the refused
   // credential aside, so the retry uses another one or none, and can't loop forever.
-  await renewal;
+  await waitForRenewal();
   noteRefusal(current);
   return apiFetch(path, options);
 }
 
+/** Resolves as soon as no password change is replacing the session. */
+export async function waitForRenewal(): Promise<void> {
+  await renewal;
+}
+
 /**
- * Runs steps that replace the session. Requests that are refused meanwhile wait for the new one.
+ * Runs steps that replace the session. Meanwhile, refused requests and new live sockets wait for
+ * the new session.
  */
 export async function whileRenewing(
   steps: (session: StoredToken) => Promise<WriteResult>,
@@ -172,7 +178,8 @@ export async function fetchIfTrusted(
   return fetchAs(token, path, { ...options, origin });
 }
 
-function fetchAs(
+/** Sends a request without checking the Pi. To send a secret, begin with `fetchIfTrusted`. */
+export function fetchAs(
   token: string | undefined,
   path: string,
   { method = "GET", body, origin = "", accept, ifMatch, signal }: RequestOptions,

@@ -4,6 +4,7 @@
 import type { NewSessionDocument } from "#office/access/schemas";
 import { credential, forgetCredential, keepCredential, type StoredToken } from "./credential.ts";
 import {
+  fetchAs,
   fetchIfTrusted,
   NO_ANSWER,
   type RequestOptions,
@@ -11,6 +12,7 @@ import {
   type WriteResult,
   whileRenewing,
 } from "./requests.ts";
+import { askedOrigin } from "./serving-pi.ts";
 import { RETRY_MS } from "./user.ts";
 
 /** A Pi can delay a sign-in by up to 40 seconds in order to slow down password guessing. */
@@ -52,13 +54,22 @@ export function changeOwnPassword(
   // Other requests that are refused in the meantime wait for the new session.
   return whileRenewing(async (session) => {
     const body = { password, current_password: currentPassword };
-    const request = { method: "PUT", body, signal: timeoutSignal() } as const;
+    const origin = askedOrigin();
+    const request = { method: "PUT", body, origin, signal: timeoutSignal() } as const;
     const path = `/v1/administrators/${id}/password`;
     const changed = await resultOf(fetchIfTrusted(session, path, request));
     if (!changed.ok) return changed;
 
+    // Sign in on the same Pi, which may be the only one that knows the new password yet. It needs
+    // no second check, and the closing socket could abort one.
+    const reply = fetchAs(undefined, "/v1/sessions", {
+      method: "POST",
+      body: { name, password, stay_signed_in: session.staysSignedIn },
+      origin,
+      signal: timeoutSignal(),
+    });
     // If this fails, the password has still changed, and the page says that the session has ended.
-    await signIn(session, { name, password });
+    await keepSession(session, reply);
     return changed;
   });
 }
@@ -78,13 +89,21 @@ export async function signOut(): Promise<void> {
   }
 }
 
-async function startSession(
-  { office, staysSignedIn = false }: SessionRequest,
+function startSession(
+  wanted: SessionRequest,
   path: string,
   options: RequestOptions,
 ): Promise<WriteResult> {
   const request = { ...options, method: "POST", signal: timeoutSignal() } as const;
-  const result = await resultOf<NewSessionDocument>(fetchIfTrusted({ office }, path, request));
+  return keepSession(wanted, fetchIfTrusted({ office: wanted.office }, path, request));
+}
+
+/** Waits for the reply to a sign-in, and starts using its session if it has one. */
+async function keepSession(
+  { office, staysSignedIn = false }: SessionRequest,
+  reply: Promise<Response>,
+): Promise<WriteResult> {
+  const result = await resultOf<NewSessionDocument>(reply);
   if (result.ok) {
     keepCredential({ kind: "session", token: result.document.token, office, staysSignedIn });
   }
