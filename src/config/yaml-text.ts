@@ -6,7 +6,7 @@
 import { type Document, isMap, isScalar, isSeq, LineCounter, type Node, parseDocument } from "yaml";
 import { err, ok, type Result } from "#base/result";
 import { messageOf } from "#base/time/deadline";
-import { findTraps } from "./yaml-traps.ts";
+import { findCircularAliases, findTraps } from "./yaml-traps.ts";
 
 /** Aliases are limited because each nested alias can double the size of the document. */
 const ALIAS_COUNT_MAX = 50;
@@ -49,6 +49,10 @@ export function parseText(text: string): Result<ParsedText, readonly LineProblem
         line: lineAt(pos[0]),
         message: describeYamlError(message),
       })),
+      ...findCircularAliases(document).map((offset) => ({
+        line: lineAt(offset),
+        message: describeYamlError("an alias refers to itself"),
+      })),
       ...traps.filter(({ severity }) => severity === "error"),
     ];
     if (problems.length > 0) return err(problems.sort((left, right) => left.line - right.line));
@@ -74,14 +78,11 @@ function describeYamlError(message: string): string {
 }
 
 /** Returns a deep copy in which the uses of an alias no longer share one object. */
-function expandAliases(value: unknown, ancestors: readonly object[] = []): unknown {
+function expandAliases(value: unknown): unknown {
   if (value === null || typeof value !== "object") return value;
-  // An alias inside its own anchor would be copied forever (found by fuzzing).
-  if (ancestors.includes(value)) throw new Error("an alias refers to itself");
+  if (Array.isArray(value)) return value.map(expandAliases);
 
-  const copy = (item: unknown) => expandAliases(item, [...ancestors, value]);
-  if (Array.isArray(value)) return value.map(copy);
-  return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, copy(item)]));
+  return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, expandAliases(item)]));
 }
 
 /** Follows a path of keys as far as it exists, and returns that key's offset in the text. */

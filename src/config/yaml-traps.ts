@@ -78,3 +78,24 @@ export function findTraps(document: Document): readonly Trap[] {
   });
   return traps;
 }
+
+/**
+ * Returns the offsets of aliases inside their own anchor, as in `&a [*a]`. Check for these before
+ * converting a document, because the library's limit on aliases doesn't count them.
+ */
+export function findCircularAliases(document: Document): readonly number[] {
+  // An alias refers to the most recent anchor with its name (YAML 1.2.2, section 3.2.2.2).
+  const anchors = new Map<string, Node>();
+  const offsets: number[] = [];
+
+  visit(document, {
+    Value: (_, node) => {
+      if (node.anchor !== undefined) anchors.set(node.anchor, node);
+    },
+    Alias: (_, alias, ancestors) => {
+      const target = anchors.get(alias.source);
+      if (target !== undefined && ancestors.includes(target)) offsets.push(alias.range?.[0] ?? 0);
+    },
+  });
+  return offsets;
+}

@@ -80,6 +80,8 @@ const mistakes: readonly (readonly [text: string, ...says: RegExp[]])[] = [
   ["---\na: 1\n---\nb: 2", /^w\.yaml:3: invalid YAML: Source contains multiple documents$/],
   ["node: *x", /^w\.yaml:1: invalid YAML: Unresolved alias/],
   ["node: &a [*a, *a]", /^w\.yaml:1: invalid YAML: an alias refers to itself/],
+  ["node: &a\n  rooms: [*a]", /^w\.yaml:2: invalid YAML: an alias refers to itself/],
+  ["node: &a\n  <<: *a", /^w\.yaml:2: invalid YAML: an alias refers to itself/],
   ["x: !secret y", /^w\.yaml:1: invalid YAML: Unresolved tag/],
   ["a: [", /^w\.yaml:1: invalid YAML: /],
   ["a: {{ b }}", /^w\.yaml:1: invalid YAML: .*keys must be strings/],
