@@ -5,7 +5,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { MqttClient } from "mqtt";
 import type { IntegrationDocument } from "#integrations/schemas";
 import type { NodeProcess } from "../support/node-process.ts";
-import { type ThreeRooms, threeRooms } from "../support/three-rooms.ts";
+import { THREE_ROOMS, type ThreeRooms, threeRooms } from "../support/three-rooms.ts";
 import { assertWithin, until } from "../support/until.ts";
 import { type DiscoveryMessage, discoveryIn } from "./home-assistant-schema.ts";
 import { InfluxSink } from "./influx-sink.ts";
@@ -122,10 +122,18 @@ async function checkDiscovery({ rooms, listener }: Office): Promise<void> {
   }
   await rooms.push("open-space", "temperature", 23);
   await rooms.push("meeting-room", "temperature", 22);
-  await until("all is published", async () => {
+
+  // The three Pis' readings arrive in any order, so wait for each room and its sensor.
+  for (const room of THREE_ROOMS) {
+    for (const name of [`_node_${room}`, `_room_${room}`, `_device_${room}-box`]) {
+      const isPublished = () => listener.configs.some((topic) => topic.includes(name));
+      await until(`${name} is published`, isPublished);
+    }
+  }
+  await until("the kitchen's state is published", async () => {
     const { count, occupancy, target_sound } = listener.state("watercooler/room/kitchen");
     if (target_sound === undefined) return false;
-    return count === KITCHEN.count && occupancy === "ON" && listener.devices().size >= 7;
+    return count === KITCHEN.count && occupancy === "ON";
   });
 
   const { contact: _, motion: __, ...values } = KITCHEN;
