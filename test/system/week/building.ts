@@ -57,6 +57,7 @@ export class Building {
     this.time = new WeekTime(context, this.lastMs);
     this.time.onStep = () => this.step();
     this.time.leapMs = () => (this.heater.isOn ? 10 * MINUTE_MS : LEAP_MS);
+    this.time.needsHeating = () => !this.heater.isOn && this.labDegC < 21 && this.isBetween(5, 18);
     this.hidePrograms();
     context.after(async () => {
       await Promise.all(this.pis.map((pi) => pi.powerOff()));

@@ -15,6 +15,11 @@ export const MONDAY_MS = Date.parse("2027-03-01T00:00+01:00");
 const TICK_MS = 100;
 /** Sensors that are read this often leave no gap in the history. */
 export const LEAP_MS = 30 * MINUTE_MS;
+/**
+ * To a Pi, a leap looks like a freeze, in which another Pi may have run its heater. It therefore
+ * only starts the heater after watching it without a gap for the minimum off time of one minute.
+ */
+const WATCH = { spanMs: 80 * SECOND_MS, stepMs: 5 * SECOND_MS };
 const NOTICE_MS = 12 * SECOND_MS;
 /** Without this, connections would count as dead after each leap. */
 const PATIENT = { silentMs: 3 * LEAP_MS, requestMs: 3 * LEAP_MS, idleConnectionMs: 3 * LEAP_MS };
@@ -34,6 +39,8 @@ export class WeekTime {
   onStep = () => {};
   /** The length of the next leap. */
   leapMs = () => LEAP_MS;
+  /** Whether a heater may be waiting to start, so that the next leap must wait for `WATCH`. */
+  needsHeating = () => false;
   /** Grows with each frame between Pis, and each piece of work that is due at once. */
   traffic = 0;
   /** The dials and HTTP requests that have no answer yet. */
@@ -110,7 +117,12 @@ export class WeekTime {
     const usual = { ...DEFAULT_PARAMETERS };
     Object.assign(DEFAULT_PARAMETERS, PATIENT);
     while (this.nowMs < untilMs) {
-      await this.run(Math.min(untilMs, this.nowMs + leapMs() - SECOND_MS), LEAP_MS);
+      const startMs = this.nowMs;
+      if (this.needsHeating() && leapMs() > WATCH.spanMs) {
+        await this.run(Math.min(untilMs, startMs + WATCH.spanMs), WATCH.stepMs);
+      }
+
+      await this.run(Math.min(untilMs, startMs + leapMs() - SECOND_MS), LEAP_MS);
       // Readings wait a moment before they are sent.
       await this.run(this.nowMs + SECOND_MS, SECOND_MS);
     }
