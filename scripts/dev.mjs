@@ -1,4 +1,4 @@
-// "npm run dev": runs the demo office behind Vite's development server. Vite updates the dashboard
+// "npm run dev": runs the demo office behind Vite's development server. Vite reloads the dashboard
 // in the open browser, and this script rebuilds and restarts the demo when server code changes.
 // Arguments are passed to the demo, as in "npm run dev -- --nodes 2".
 import { spawn } from "node:child_process";
@@ -7,7 +7,6 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import prefresh from "@prefresh/vite";
 import { createLogger, createServer } from "vite";
 import { liveManual } from "./manual/dev-server.mjs";
 
@@ -73,7 +72,7 @@ function loggerWithoutProxyErrors() {
 async function startVite(target) {
   const vite = await createServer({
     configFile: join(DASHBOARD, "vite.config.ts"),
-    plugins: [prefresh(), emptyFileList, liveManual],
+    plugins: [emptyFileList, liveManual],
     oxc: { jsx: { runtime: "automatic", importSource: "preact" } },
     customLogger: loggerWithoutProxyErrors(),
     server: {

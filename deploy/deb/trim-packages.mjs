@@ -5,7 +5,6 @@ import { basename } from "node:path";
 
 const FOR_CHECKS_AND_TESTS = [
   "@biomejs/biome",
-  "@prefresh/vite",
   "axe-core",
   "c8",
   "knip",
