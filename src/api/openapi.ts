@@ -66,17 +66,14 @@ export function openApi(features: readonly Feature[]) {
     liveSchemas(features.flatMap(({ live = [] }) => live)),
   );
 
-  // Wrap the schema in an array, because a named schema only becomes a `$ref` when it is nested.
-  const convert: Convert = (schema) => {
-    const { wrapper } = toJsonSchemaDefs({ ...documents, wrapper: v.array(schema) }, CONFIG);
-    return wrapper.items as JsonSchema;
-  };
-
-  const paths: Record<string, Record<string, object>> = {};
   const tagged = [...features, { tag: "Integrations", operations: apiOperations }].flatMap(
     ({ tag = "Other", operations = [] }) =>
       operations.map((operation: Operation) => ({ tag: operation.tag ?? tag, operation })),
   );
+  const usedSchemas = tagged.flatMap(({ operation }) => listSchemas(operation));
+  const { definitions, convert } = convertTogether(documents, usedSchemas);
+
+  const paths: Record<string, Record<string, object>> = {};
   for (const { tag, operation } of tagged) {
     const methods = paths[operation.path] ?? {};
     methods[operation.method.toLowerCase()] ??= {
@@ -100,7 +97,7 @@ export function openApi(features: readonly Feature[]) {
     servers: [{ url: "/" }],
     paths,
     components: {
-      schemas: toJsonSchemaDefs(documents, CONFIG),
+      schemas: definitions,
       securitySchemes: {
         token: {
           type: "http",
@@ -110,6 +107,24 @@ export function openApi(features: readonly Feature[]) {
       },
     },
   };
+}
+
+function listSchemas({ params, query, body, returns, answers = {} }: Operation): v.GenericSchema[] {
+  const otherReturns = Object.values(answers).map((answer) =>
+    typeof answer === "string" ? undefined : answer.returns,
+  );
+  const candidates = [params, query, body, returns, ...otherReturns];
+  return candidates.filter((candidate) => typeof candidate === "object");
+}
+
+/** Converts everything in one call, because each call converts all the named schemas again. */
+function convertTogether(documents: Schemas, usedSchemas: readonly v.GenericSchema[]) {
+  // A named schema only becomes a `$ref` when it is nested.
+  const wrapper = v.union(usedSchemas);
+  const { wrapper: used, ...definitions } = toJsonSchemaDefs({ ...documents, wrapper }, CONFIG);
+
+  const convert: Convert = (schema) => used.anyOf?.[usedSchemas.indexOf(schema)] as JsonSchema;
+  return { definitions, convert };
 }
 
 /**
