@@ -52,6 +52,7 @@ const PORT_MAX = 65_535;
 /** How long the nodes may take to find each other, and how often to poll. */
 const MEET_MS_MAX = 120 * SECOND_MS;
 const MEET_POLL_MS = 100;
+const PROGRESS_MS = 5 * SECOND_MS;
 
 export interface DemoOptions {
   readonly nodes: number;
@@ -92,6 +93,7 @@ export async function runDemo(options: DemoOptions, deps: DemoPorts): Promise<nu
   const nodes: PiProcess[] = [];
   // Stops the demo's servers and timers, whether the user has ended the demo or it has failed.
   const ended = new AbortController();
+  let progress: NodeJS.Timeout | undefined;
   try {
     const recording = await loadAndExplainRecording(options, deps);
     if (options.dryRun) return 0;
@@ -106,7 +108,11 @@ export async function runDemo(options: DemoOptions, deps: DemoPorts): Promise<nu
       deps.stderr(`Port ${options.port} is in use, so ${instead}\n`);
     }
 
-    if (options.onReady === undefined) deps.stdout("Starting the demo office ...\n\n");
+    if (options.onReady === undefined) {
+      deps.stdout("Starting the demo office ...\n");
+      progress = setInterval(() => deps.stdout("  Still starting its Pis ...\n"), PROGRESS_MS);
+    }
+
     const size: OfficeSize = options.large ? "large" : "small";
     const day = new OfficeDay(Date.now(), officeOf(size, options.nodes));
     const pis = await preparePis(folder, options.nodes, day, recording);
@@ -147,6 +153,7 @@ export async function runDemo(options: DemoOptions, deps: DemoPorts): Promise<nu
     await unlessAborted(ready, deps.signal);
     if (deps.signal.aborted) return 0;
 
+    clearInterval(progress);
     switchboard.open();
     printReady(options, deps, { folder, port }, nodes);
     await unlessAborted(watchForCrashes(nodes, deps), deps.signal);
@@ -156,6 +163,7 @@ export async function runDemo(options: DemoOptions, deps: DemoPorts): Promise<nu
     deps.stderr(`watercooler: ${(error as Error).message}\n`);
     return 1;
   } finally {
+    clearInterval(progress);
     ended.abort();
     await Promise.all(nodes.map((node) => node.stop()));
     rmSync(folder, { recursive: true, force: true });
@@ -307,7 +315,7 @@ function printReady(
   const source = recording ? `readings from ${recording.join(", ")}` : "simulated sensors";
   const messages = recording ? "" : "The office's notifications will appear here. ";
   stdout(
-    `The demo office is running: ${count} with ${source}.\n\n` +
+    `\nThe demo office is running: ${count} with ${source}.\n\n` +
       `  Dashboard   ${dashboard}\n` +
       `  Sign in     as ${DEMO_ADMINISTRATOR.name}, ` +
       `with the password "${DEMO_ADMINISTRATOR.password}"\n` +
