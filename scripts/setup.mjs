@@ -1,7 +1,11 @@
 // The first step of every npm script: installs and builds what is missing or out of date.
 //   --no-build          only installs
+//   --rebuild           builds even if no source has changed
 //   --optimised-sqlite  compiles SQLite again if it was compiled without optimisation
+//
+// A step writes a stamp once it has finished, so the next run repeats an interrupted step.
 import { spawnSync } from "node:child_process";
+import { createHash } from "node:crypto";
 import {
   existsSync,
   mkdirSync,
@@ -13,39 +17,30 @@ import {
   writeFileSync,
 } from "node:fs";
 import { createRequire } from "node:module";
+import { totalmem } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { lockFolder } from "./setup/lock.mjs";
+import { adviceFor, describeFailure, runStep } from "./setup/steps.mjs";
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 process.chdir(root);
 
 const [major, minor] = process.versions.node.split(".").map(Number);
-// The page's bundler, Vite, crashes on Node.js 21.
-if (major < 20 || (major === 20 && minor < 19) || major === 21) {
-  fail(
-    `Watercooler can't be built with Node.js ${process.versions.node}. ` +
-      "Install the latest version from https://nodejs.org, or any since 20.19 except 21.",
-  );
-}
-if (process.platform === "win32") {
-  fail(
-    'On Windows, Watercooler needs WSL. Run "wsl --install", then clone the repository again ' +
-      "inside WSL.",
-  );
-}
 
-const MODULES = "node_modules/.package-lock.json";
-const ABI_FILE = "node_modules/.watercooler-abi";
+const STAMPS = "node_modules/.watercooler";
+/** npm lists the installed packages in this file, at the end of every command that changes them. */
+const INSTALLED_LIST = "node_modules/.package-lock.json";
 /**
  * The bundle is in dist, so Node.js finds this link before the package in node_modules. Code that
  * runs from source finds it through "paths" in tsconfig.json.
  */
 const SQLITE_LINK = "dist/node_modules/better-sqlite3";
 const PREBUILT_SQLITE = "../../node_modules/better-sqlite3-prebuilt";
-/** Every compilation empties this folder, also one by a manual "npm rebuild". */
-const UNOPTIMISED_FILE = "node_modules/better-sqlite3/build/.unoptimised";
+/** Checking the indentation of SQLite's one large file takes GCC longer than compiling it. */
+const OPTIMISED = { CFLAGS: "-Wno-misleading-indentation" };
 /** These come after gyp's -O3 on the command line, and the last one counts. */
-const UNOPTIMISED = { CFLAGS: "-O0", CXXFLAGS: "-O0" };
+const UNOPTIMISED = { CFLAGS: `-O0 ${OPTIMISED.CFLAGS}`, CXXFLAGS: "-O0" };
 /** The native modules for I2C and GPIO. They need Linux and a compiler. */
 const WIRE_MODULES = ["i2c-bus", "epoll"];
 const SOURCES = ["src", "firmware-bridge/src", "scripts/bundle"];
@@ -56,133 +51,215 @@ const FILES = [
   "tsconfig.json",
   "scripts/build.mjs",
   "watercooler.example.yaml",
-  MODULES,
+  join(STAMPS, "packages"),
 ];
-/** A checkout writes the files in any order within this time. */
-const CHECKOUT_MS = 2_000;
+/** With less memory than this, the compilers and the bundlers take turns. */
+const PARALLEL_BYTES_MIN = 3 * 2 ** 30;
 
-const age = (path) => (existsSync(path) ? statSync(path).mtimeMs : 0);
+const modifiedMs = (path) => (existsSync(path) ? statSync(path).mtimeMs : 0);
+const contentOf = (path) => (existsSync(path) ? readFileSync(path, "utf8") : "");
+const readStamp = (step) => contentOf(join(STAMPS, step));
 
-/** Runs npm with these further environment variables, and returns whether it succeeded. */
-function npm(what, args, variables = {}) {
-  console.log(`${what} (npm ${args.join(" ")}) ...`);
-  const env = { ...process.env, ...variables, npm_config_loglevel: "error" };
-  // Use the headers that came with this Node.js, if any. That needs no download.
-  const prefix = dirname(dirname(process.execPath));
-  if (existsSync(join(prefix, "include/node/node_version.h"))) env.npm_config_nodedir = prefix;
-  // npm may belong to another Node.js. Native modules must be compiled for this one.
-  env.PATH = `${dirname(process.execPath)}:${process.env.PATH}`;
-  const ours = process.env.npm_execpath ?? "";
-  const done = ours.endsWith("npm-cli.js")
-    ? spawnSync(process.execPath, [ours, ...args], { stdio: "inherit", env })
-    : spawnSync("npm", args, { stdio: "inherit", env });
-  if (done.error !== undefined) console.error(done.error.message);
-  return done.status === 0;
+function writeStamp(step, text) {
+  mkdirSync(STAMPS, { recursive: true });
+  writeFileSync(join(STAMPS, step), text);
 }
 
-function fail(message) {
-  console.error(message);
-  process.exit(1);
-}
+function checkSystem() {
+  // The page's bundler, Vite, crashes on Node.js 21, and needs a feature of 20.19 and 22.12.
+  if (major < 20 || (major === 20 && minor < 19) || major === 21 || (major === 22 && minor < 12)) {
+    throw new Error(
+      `Watercooler can't be built with Node.js ${process.versions.node}. It needs 20.19 or a ` +
+        "later 20.x, or at least 22.12. You can get the latest version from https://nodejs.org.",
+    );
+  }
 
-/** Runs the install scripts of packages, which .npmrc turns off. */
-function rebuild(what, names, variables) {
-  return npm(what, ["rebuild", "--ignore-scripts=false", ...names], variables);
-}
-
-function missingTools() {
-  return ["make", "g++", "python3"].filter(
-    (tool) => spawnSync(tool, ["--version"], { stdio: "ignore" }).status !== 0,
-  );
-}
-
-function installPackages() {
-  if (age(MODULES) > 0 && age("package-lock.json") <= age(MODULES) + CHECKOUT_MS) return;
-
-  // Without "--include", NODE_ENV=production would leave out the tools that build the program.
-  const args = ["ci", "--include=dev", "--ignore-scripts", "--no-audit", "--no-fund"];
-  if (!npm("Installing packages", args)) {
-    fail(
-      "Installing packages failed. Check the messages above and your network connection, " +
-        "then try again.",
+  if (process.platform === "win32") {
+    throw new Error(
+      'On Windows, Watercooler needs WSL. Run "wsl --install", then clone the repository again ' +
+        "inside WSL.",
     );
   }
 }
 
-/** Without these modules, everything else works, and a wired sensor says what to install. */
-function buildWireModules() {
-  if (existsSync(ABI_FILE) && readFileSync(ABI_FILE, "utf8") === process.versions.modules) return;
-  if (process.platform !== "linux" || missingTools().length > 0) return;
+/** Runs npm as a step, with further environment `variables`. */
+function runNpm({ name, activity, args, variables }) {
+  const env = { ...process.env, ...variables };
+  // npm may belong to another Node.js. Native modules must be compiled for this one.
+  env.PATH = `${dirname(process.execPath)}:${process.env.PATH}`;
 
-  if (!rebuild("Compiling the modules for wired sensors", WIRE_MODULES)) {
-    console.error('Wired sensors will not work. To try again, run "npm ci" and "npm run build".');
+  // Use the headers that came with this Node.js, if any. That needs no download.
+  const prefix = dirname(dirname(process.execPath));
+  if (existsSync(join(prefix, "include/node/node_version.h"))) {
+    env.npm_config_nodedir = prefix;
+    // A Node.js with a shared libuv, such as conda-forge's, has uv.h outside its own folder.
+    env.CPATH = [process.env.CPATH, join(prefix, "include")].filter(Boolean).join(":");
   }
-  writeFileSync(ABI_FILE, process.versions.modules);
+
+  const ownNpm = process.env.npm_execpath ?? "";
+  const npm = ownNpm.endsWith("npm-cli.js") ? [process.execPath, ownNpm] : ["npm"];
+  // Below this level, npm 10 doesn't always say why a download failed.
+  return runStep({ name, activity, command: [...npm, ...args, "--loglevel=http"], env });
 }
 
-function canOpenDatabase(packageName) {
-  try {
-    const Database = createRequire(import.meta.url)(packageName);
-    new Database(":memory:").close();
-    return true;
-  } catch {
-    return false;
+/** Runs the install scripts of packages, which .npmrc turns off. */
+function compile({ name, activity, packages, variables }) {
+  writeStamp(name, "");
+
+  const args = ["rebuild", "--ignore-scripts=false", "--no-bin-links", ...packages];
+  return runNpm({ name, activity, args, variables });
+}
+
+function hasCompiler() {
+  return ["make", "g++", "python3"].every(
+    (tool) => spawnSync(tool, ["--version"], { stdio: "ignore" }).status === 0,
+  );
+}
+
+/** Changes when other packages are needed, or when another command has changed node_modules. */
+function hashPackages() {
+  return createHash("sha256")
+    .update(`${process.platform} ${process.arch}`)
+    .update(contentOf("package-lock.json"))
+    .update(contentOf(INSTALLED_LIST))
+    .digest("hex");
+}
+
+async function installPackages() {
+  if (readStamp("packages") === hashPackages()) return;
+
+  rmSync(STAMPS, { recursive: true, force: true });
+  rmSync(INSTALLED_LIST, { force: true });
+
+  // NODE_ENV=production or the user's .npmrc could leave out the tools that build the program.
+  const included = ["--include=dev", "--include=optional"];
+  const args = ["ci", ...included, "--ignore-scripts", "--no-audit", "--no-fund"];
+  const step = await runNpm({ name: "packages", activity: "installing packages", args });
+
+  // npm 10 can exit with status 0 after a failed download.
+  if (!step.succeeded || !existsSync(INSTALLED_LIST)) throw new Error(describeFailure(step));
+  writeStamp("packages", hashPackages());
+}
+
+/** Without these modules, everything else works, and a wired sensor says what to install. */
+async function compileWireModules() {
+  if (readStamp("wires") === process.versions.modules) return;
+  if (process.platform !== "linux" || !hasCompiler()) return;
+
+  const { succeeded, log } = await compile({
+    name: "wires",
+    activity: "compiling the modules for wired sensors",
+    packages: WIRE_MODULES,
+  });
+  if (!succeeded) {
+    console.error(`Wired sensors won't work, because their modules didn't compile: see ${log}.`);
   }
+  writeStamp("wires", process.versions.modules);
 }
 
 /** Version 13 comes compiled, but crashes a process without Node-API 10: before Node.js 22.14. */
-function prepareSqlite() {
-  if (Number(process.versions.napi) >= 10 && canOpenDatabase("better-sqlite3-prebuilt")) {
+function canUsePrebuiltSqlite() {
+  if (Number(process.versions.napi) < 10) return false;
+
+  try {
+    const Database = createRequire(import.meta.url)("better-sqlite3-prebuilt");
+    new Database(":memory:").close();
+    return true;
+  } catch (error) {
+    // From Node.js 24.19 on, version 12 crashes when one of its objects is garbage-collected.
+    if (major < 24) return false;
+
+    throw new Error(
+      `${error.message}\nSQLite can't be loaded with Node.js ${process.versions.node} on this ` +
+        "computer. Delete node_modules and try again. If that fails too, use Node.js 22, for " +
+        "which SQLite can be compiled.",
+    );
+  }
+}
+
+async function prepareSqlite() {
+  if (canUsePrebuiltSqlite()) {
     mkdirSync(dirname(SQLITE_LINK), { recursive: true });
     if (!existsSync(SQLITE_LINK)) symlinkSync(PREBUILT_SQLITE, SQLITE_LINK);
     return;
   }
 
-  // From Node.js 24.19 on, version 12 crashes when one of its objects is garbage-collected.
-  if (major >= 24) {
-    fail(
-      `SQLite can't be loaded with Node.js ${process.versions.node} on this computer. ` +
-        'Run "npm ci --include=dev" and try again. If that fails too, use Node.js 22, for which ' +
-        "SQLite can be compiled.",
-    );
-  }
-
   rmSync(dirname(SQLITE_LINK), { recursive: true, force: true });
-  const needsOptimised = process.argv.includes("--optimised-sqlite");
-  const isTooSlow = needsOptimised && existsSync(UNOPTIMISED_FILE);
-  if (!isTooSlow && canOpenDatabase("better-sqlite3")) return;
 
-  const what = "Downloading or compiling SQLite, which can take a few minutes";
-  if (!rebuild(what, ["better-sqlite3"], needsOptimised ? {} : UNOPTIMISED)) {
-    fail(
-      "SQLite could not be downloaded or compiled. Install Node.js 24 or newer, which doesn't " +
-        "need this step, or install a compiler with: sudo apt-get install build-essential python3",
+  const needsOptimised = process.argv.includes("--optimised-sqlite");
+  const optimisedStamp = `${process.versions.modules} optimised`;
+  const stamp = needsOptimised ? optimisedStamp : process.versions.modules;
+  if ([stamp, optimisedStamp].includes(readStamp("sqlite"))) return;
+
+  const step = await compile({
+    name: "sqlite",
+    activity: "downloading or compiling SQLite",
+    packages: ["better-sqlite3"],
+    variables: needsOptimised ? OPTIMISED : UNOPTIMISED,
+  });
+  if (!step.succeeded) throw new Error(describeFailure(step, adviseOnSqlite(step.output)));
+  writeStamp("sqlite", stamp);
+}
+
+function adviseOnSqlite(output) {
+  const wayOut = "Node.js 24 doesn't need this step, so the easiest fix is to install it.";
+  if (!hasCompiler()) {
+    return (
+      `The download failed, and this computer has no compiler. ${wayOut} To install a compiler ` +
+      "instead, run: sudo apt-get install build-essential python3"
     );
   }
-  if (needsOptimised) rmSync(UNOPTIMISED_FILE, { force: true });
-  else writeFileSync(UNOPTIMISED_FILE, "");
+
+  // A failed download is why SQLite was compiled, and not why compiling failed.
+  return adviceFor(output.replaceAll(/^.*prebuild-install.*$/gm, "")) ?? wayOut;
 }
 
 /**
  * The newest time in a folder. Subfolders count too, because they change when a file is removed.
  */
 function newest(folder) {
-  let latest = age(folder);
+  let latest = modifiedMs(folder);
   if (latest === 0) return latest;
   for (const entry of readdirSync(folder, { withFileTypes: true, recursive: true })) {
-    latest = Math.max(latest, age(join(entry.parentPath ?? entry.path, entry.name)));
+    latest = Math.max(latest, modifiedMs(join(entry.parentPath ?? entry.path, entry.name)));
   }
   return latest;
 }
 
-installPackages();
-buildWireModules();
-prepareSqlite();
+function needsBuild() {
+  if (process.argv.includes("--no-build")) return false;
+  if (process.argv.includes("--rebuild")) return true;
 
-const isStale = () =>
-  Math.max(...[...SOURCES, ...MANUAL_SOURCES].map(newest), ...FILES.map(age)) > age("dist/.built");
-if (!process.argv.includes("--no-build") && isStale()) {
-  console.log("Building ...");
-  const done = spawnSync(process.execPath, ["scripts/build.mjs"], { stdio: "inherit" });
-  if (done.status !== 0) process.exit(1);
+  const changedMs = [...[...SOURCES, ...MANUAL_SOURCES].map(newest), ...FILES.map(modifiedMs)];
+  return Math.max(...changedMs) > modifiedMs("dist/.built");
 }
+
+async function buildProgram() {
+  if (!needsBuild()) return;
+
+  const command = [process.execPath, "scripts/build.mjs"];
+  const step = await runStep({ name: "build", activity: "building Watercooler", command });
+  if (!step.succeeded) throw new Error(describeFailure(step));
+
+  // A successful build only prints warnings.
+  process.stderr.write(step.output);
+}
+
+function reportFailure({ code, message }) {
+  const advice = adviceFor(code ?? "");
+  console.error(advice === undefined ? message : `${message}\n${advice}`);
+  process.exitCode = 1;
+}
+
+async function setUp() {
+  checkSystem();
+  await lockFolder(root);
+  await installPackages();
+
+  const steps = [prepareSqlite, compileWireModules, buildProgram];
+  const memoryBytes = Math.min(totalmem(), process.constrainedMemory() || Infinity);
+  if (memoryBytes < PARALLEL_BYTES_MIN) for (const step of steps) await step();
+  else await Promise.all(steps.map((step) => step().catch(reportFailure)));
+}
+
+setUp().catch(reportFailure);
