@@ -21,8 +21,9 @@ export class EmulatedPins {
     if (this.listeners.has(pin)) throw new DiagnosisError(diagnose("gpio-in-use", { pin }));
 
     this.listeners.set(pin, events);
-    events.level(this.levels.get(pin) ?? (pull === "up" ? 1 : 0));
-    return { canMissChange: false, close: async () => void this.listeners.delete(pin) };
+    const reread = () => events.level(this.levels.get(pin) ?? (pull === "up" ? 1 : 0));
+    reread();
+    return { reread, close: async () => void this.listeners.delete(pin) };
   }
 
   /** Opens an output, which has nothing connected to it. */

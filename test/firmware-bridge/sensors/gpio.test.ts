@@ -178,14 +178,13 @@ test("a burst of 1,000 changes per second is reported only at its start and its 
   await fixture.finish(sensor.stop());
 });
 
-test("a change that was missed while opening the line is noticed later", async () => {
+test("a missed change is noticed when the line is read again", async () => {
   const header = new MemoryHeader();
-  header.canMissChange = true;
   const { fixture, sensor, values } = startMotionSensor(header, "high means yes");
   await fixture.until(() => header.isOpen(17));
 
   header.driveUnseen(17, 1);
-  await fixture.pass(70_000);
+  await fixture.pass(13_000);
   assert.equal(values().at(-1), 1);
   assert.deepEqual(sensor.health(), { state: "ok" });
 

@@ -6,13 +6,12 @@ export class MemoryHeader extends EmulatedPins {
   private missing: string | undefined;
   /** How often a line was opened, successfully or not. */
   attempts = 0;
-  canMissChange = false;
 
   readonly open: OpenLine = async (request, events) => {
     this.attempts++;
     if (this.missing !== undefined) throw new Error(this.missing);
 
-    return { ...(await this.openInput(request, events)), canMissChange: this.canMissChange };
+    return this.openInput(request, events);
   };
 
   isOpen(pin: number): boolean {

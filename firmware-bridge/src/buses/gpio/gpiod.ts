@@ -123,7 +123,6 @@ function watch(
   );
 
   return {
-    canMissChange: true,
     close: async () => {
       state = "closed";
       child.kill();

@@ -18,8 +18,10 @@ import type { GpioLine, LineLevel, LineRequest, OpenLine } from "./port.ts";
 const RETRY_MS_MIN = SECOND_MS;
 const RETRY_MS_MAX = MINUTE_MS;
 const RETRY_JITTER_SHARE = 0.1;
-/** How often to reopen a line that may have missed a change. That takes a few milliseconds. */
-const REREAD_MS = MINUTE_MS;
+/** How often to read a line's level again. */
+const REREAD_MS = 10 * SECOND_MS;
+/** Reopening is done less often, because it leaves the line unwatched for a few milliseconds. */
+const REOPEN_MS = MINUTE_MS;
 
 /** The dependencies of a sensor that is wired to a GPIO pin. */
 export interface LineDeps extends SensorDeps {
@@ -38,7 +40,7 @@ export class LineWatch {
   private state: "stopped" | "running" = "stopped";
   private line: GpioLine | undefined;
   private opening: Promise<void> | undefined;
-  /** Cancels the only pending timer, which retries, marks the line as healthy, or reopens it. */
+  /** Cancels the only pending timer, which retries, marks the line as healthy, or rereads it. */
   private cancelTimer: (() => void) | undefined;
   private retryMs = RETRY_MS_MIN;
   private readonly healthWatch: HealthWatch;
@@ -75,10 +77,13 @@ export class LineWatch {
 
   private async tryOpen(): Promise<void> {
     let lostReason: Diagnosis | undefined;
+    let lastLevel: LineLevel | undefined;
     try {
       const line = await this.deps.hardware.openLine(this.request, {
         level: (level) => {
-          if (this.state === "running") this.listener.level(level);
+          if (this.state === "stopped" || level === lastLevel) return;
+          lastLevel = level;
+          this.listener.level(level);
         },
         closed: (reason) => {
           lostReason = reason;
@@ -100,16 +105,26 @@ export class LineWatch {
       this.cancelTimer = this.deps.timers.set(PORT_STEADY_MS, () => {
         this.retryMs = RETRY_MS_MIN;
         this.healthWatch.works();
-        if (line.canMissChange) this.reopenLater(line);
+        if (line.reread === undefined) this.reopenLater(line);
+        else this.rereadRegularly(line);
       });
     } catch (error) {
       this.fail(diagnosisOfError(error));
     }
   }
 
+  /** Without this, a missed or misread change would last until the next change. */
+  private rereadRegularly(line: GpioLine): void {
+    this.cancelTimer = this.deps.timers.set(REREAD_MS, () => {
+      // Set the next timer first, so that a failed read cancels it.
+      this.rereadRegularly(line);
+      line.reread?.();
+    });
+  }
+
   /** Reopens the line later to read its level again, in case a change was missed. */
   private reopenLater(line: GpioLine): void {
-    this.cancelTimer = this.deps.timers.set(REREAD_MS, () => {
+    this.cancelTimer = this.deps.timers.set(REOPEN_MS, () => {
       this.line = undefined;
       this.opening = line.close().then(() => this.tryOpen());
     });

@@ -13,6 +13,7 @@ import {
   type GpioChip,
   type GpioLine,
   type LineEvents,
+  type LineLevel,
   type LineRequest,
   lineError,
   type OutputLine,
@@ -85,31 +86,49 @@ export async function openOnoffLine(request: LineRequest, events: LineEvents): P
     const { Gpio } = await nativeModule("onoff", () => import("onoff"));
     const line = new Gpio(number, "in", "both");
 
-    let state: "open" | "closed" = "open";
-    line.watch((error, level) => {
-      if (state === "closed") return;
-      if (error === null || error === undefined) return events.level(level);
-      state = "closed";
-      line.unexport();
-      events.closed(lineError(request, error.message, EXPORT));
-    });
-
-    // Read after the watch has begun, so that no change is lost between the two.
-    events.level(line.readSync());
-    return {
-      canMissChange: false,
-      close: async () => {
-        if (state === "closed") return;
-        state = "closed";
-        line.unexport();
-      },
-    };
+    return watchInput(line, request, events);
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     // Only system errors, and the "EINVAL" from `sysfsNumber`, are turned into advice here.
     if (code === undefined && message !== "EINVAL") throw error;
     throw new DiagnosisError(lineError(request, `${code ?? ""} ${message}`.trim(), EXPORT));
   }
+}
+
+/** Turns the interrupts and the failures of an input into line events. */
+export function watchInput(line: Gpio, request: LineRequest, events: LineEvents): GpioLine {
+  let state: "open" | "closed" = "open";
+  const close = () => {
+    if (state === "closed") return;
+    state = "closed";
+    line.unexport();
+  };
+  const fail = (error: Error) => {
+    if (state === "closed") return;
+    close();
+    events.closed(lineError(request, error.message, EXPORT));
+  };
+  const report = (level: LineLevel) => {
+    if (state === "open") events.level(level);
+  };
+
+  // The package also calls `readSync` in its interrupt handler, where an exception would end our
+  // process. The level that we return after a failure is never reported, because the line is closed.
+  const readLevel = line.readSync.bind(line);
+  line.readSync = () => {
+    try {
+      return readLevel();
+    } catch (error) {
+      fail(error as Error);
+      return 0;
+    }
+  };
+  line.watch((error, level) => (error ? fail(error) : report(level)));
+
+  // Read after the watch has begun, so that no change is lost between the two.
+  const reread = () => report(line.readSync());
+  reread();
+  return { reread, close: async () => close() };
 }
 
 /**

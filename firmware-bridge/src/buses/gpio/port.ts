@@ -37,10 +37,10 @@ export interface LineEvents {
 
 export interface GpioLine {
   /**
-   * Whether a change can be missed while the line is being opened. If so, the caller must reopen
-   * the line from time to time, to read its level again.
+   * Reads the level again and emits it, in case a change was missed. If that fails, it emits
+   * `closed`. A line that can't be read while it is watched lacks this method, and must be reopened.
    */
-  readonly canMissChange: boolean;
+  reread?(): void;
   /** Closes the line, without emitting the `closed` event. */
   close(): Promise<void>;
 }
