@@ -42,6 +42,8 @@ export interface MissingKind {
  *
  * `measure` never hangs, because all buses and files have timeouts. On failure, it throws a
  * one-line message that says what to do, and the next call sets the chip up again.
+ *
+ * A bad read must not affect later measurements, so never keep data that came without a checksum.
  */
 export interface PolledDriver {
   /** An empty list means that the chip has nothing new. */

@@ -16,6 +16,7 @@ import { Scd4xDriver } from "#firmware-bridge/sensors/drivers/scd4x";
 import { Sht3xDriver } from "#firmware-bridge/sensors/drivers/sht3x";
 import type { PlatformDeps } from "#firmware-bridge/sensors/platform";
 import { MemoryI2cBus, RegisterChip } from "../../support/fakes/i2c.ts";
+import { ads1115 } from "../../support/fakes/i2c-chips.ts";
 import { sentenceOfHealth } from "../../support/problems.ts";
 import { settle } from "../../support/settle.ts";
 import { Fixture, humidityOf } from "./bridge-hardware-fixture.ts";
@@ -102,6 +103,8 @@ test("a BME280's humidity matches the datasheet's formula for any calibration", 
   const { wire, bus } = busOf(fixture);
   const chip = bme280();
   wire.plugIn(0x76, chip);
+  // All runs share one driver, which must not keep the calibration that it read before.
+  const driver = new Bme280Driver(BME280, { bus, timers: fixture.timers });
 
   const signed = (bits: number) =>
     fc.integer({ min: -(2 ** (bits - 1)), max: 2 ** (bits - 1) - 1 });
@@ -118,7 +121,6 @@ test("a BME280's humidity matches the datasheet's formula for any calibration", 
     fc.asyncProperty(trim, fc.integer({ min: 15_000, max: 50_000 }), async (words, raw) => {
       for (const [register, bytes] of humidityRegisters(words)) chip.load(register, bytes);
       chip.load(0xfd, [raw >> 8, raw & 0xff]);
-      const driver = new Bme280Driver(BME280, { bus, timers: fixture.timers });
       const values = await fixture.finish(driver.measure());
       // 128,422 is the value of `t_fine` in the datasheet's example.
       const expected = humidityOf(raw, 128_422, words);
@@ -272,25 +274,6 @@ test("a BH1750 gives 28,067 lx for the datasheet's example", async () => {
   assert.equal(Math.round(light?.value ?? 0), 28_067);
 });
 
-/** A simulated ADS1115 with a voltage at its input. */
-function ads1115(volts: () => number) {
-  let pointer = 0;
-  let config = 0x8583;
-  const chip: EmulatedChip = {
-    write: ([register = 0, high, low]) => {
-      pointer = register;
-      if (high !== undefined && low !== undefined) config = (high << 8) | low;
-    },
-    read: () => {
-      const scale = [6.144, 4.096, 2.048, 1.024, 0.512, 0.256][(config >> 9) & 7] ?? 0.256;
-      const counts = Math.max(-32_768, Math.min(32_767, Math.round((volts() / scale) * 32_768)));
-      const word = pointer === 0 ? counts & 0xffff : config | 0x8000;
-      return Uint8Array.of(word >> 8, word & 0xff);
-    },
-  };
-  return { chip, mux: () => (config >> 12) & 7, once: () => (config & 0x100) !== 0 };
-}
-
 test("an ADS1115 measures positive and negative voltages, and applies the scale", async () => {
   const fixture = new Fixture();
   const { wire, bus } = busOf(fixture);
@@ -412,10 +395,12 @@ test("a missing sensor is retried with growing pauses, and recovers", async () =
   );
 
   await fixture.pass(16_000);
-  const early = wire.transactions;
+  // Each try consists of a stop and a measurement.
+  const countTries = () => wire.transactions / 2;
+  const early = countTries();
   assert.ok(early >= 7 && early <= 9, `${early} tries in 17 s`);
   await fixture.pass(120_000);
-  assert.ok(wire.transactions - early <= 4, `${wire.transactions - early} in 2 min more`);
+  assert.ok(countTries() - early <= 4, `${countTries() - early} in 2 min more`);
 
   const answer = [...wordWithCrc(0x6667), ...wordWithCrc(0x8000)];
   wire.plugIn(0x44, commandChip(new Map([["2400", answer]])).chip);

@@ -8,6 +8,12 @@ import type { Measurement, PolledDriver } from "../polled-sensor.ts";
 
 /** One measurement with a resolution of 1 lx. The chip powers down after it. */
 const MEASURE_ONCE = Uint8Array.of(0x20);
+/**
+ * These two commands set the measurement time, and thus the sensitivity, to its default of 69
+ * (datasheet, "Instruction set architecture"). We send them for every measurement, because one
+ * wrong bit turns `MEASURE_ONCE` into a command that changes this setting.
+ */
+const SET_DEFAULT_TIME = [Uint8Array.of(0b01000_010), Uint8Array.of(0b011_00101)];
 /** A measurement takes at most 180 ms (datasheet, "Electrical characteristics"). */
 const MEASURE_MS: Millis = 190;
 /** The typical sensitivity (datasheet, "Measurement accuracy"). */
@@ -51,6 +57,7 @@ export class Bh1750Driver implements PolledDriver {
   async measure(): Promise<readonly Measurement[]> {
     const { address } = this.place;
     const { bus, timers } = this.access;
+    for (const command of SET_DEFAULT_TIME) await bus.write(address, command);
     await bus.write(address, MEASURE_ONCE);
     await pause(timers, MEASURE_MS);
 

@@ -63,8 +63,6 @@ interface Bme280Config extends I2cPlace {
 }
 
 export class Bme280Driver implements PolledDriver {
-  private chip: { readonly sensor: BME280; readonly hasHumidity: boolean } | undefined;
-
   constructor(
     private readonly config: Bme280Config,
     private readonly access: I2cAccess,
@@ -83,28 +81,24 @@ export class Bme280Driver implements PolledDriver {
   }
 
   async measure(): Promise<readonly Measurement[]> {
-    try {
-      this.chip ??= await this.setUp();
-      const { sensor, hasHumidity } = this.chip;
-      await this.triggerMeasurement();
-      const { temperature_C, humidity, pressure_hPa } = await sensor.readSensorData();
-      // Share the pressure with this machine's CO₂ sensors, which correct their readings for it.
-      if (this.access.air !== undefined) this.access.air.pressure = pressure_hPa;
+    const { sensor, hasHumidity } = await this.readCalibration();
+    await this.triggerMeasurement();
+    const { temperature_C, humidity, pressure_hPa } = await sensor.readSensorData();
+    // Share the pressure with this machine's CO₂ sensors, which correct their readings for it.
+    if (this.access.air !== undefined) this.access.air.pressure = pressure_hPa;
 
-      const pressure = atSeaLevel(pressure_hPa, this.config.altitude);
-      const values: Measurement[] = [{ kind: "temperature", value: temperature_C }];
-      // Round to the datasheet's resolution, because further digits are only calculation noise.
-      if (hasHumidity) values.push({ kind: "humidity", value: rounded(humidity, 2) });
-      return [...values, { kind: "pressure", value: rounded(pressure, 2) }];
-    } catch (error) {
-      // Set up again next time, because someone may have replaced the chip.
-      this.chip = undefined;
-      throw error;
-    }
+    const pressure = atSeaLevel(pressure_hPa, this.config.altitude);
+    const values: Measurement[] = [{ kind: "temperature", value: temperature_C }];
+    // Round to the datasheet's resolution, because further digits are only calculation noise.
+    if (hasHumidity) values.push({ kind: "humidity", value: rounded(humidity, 2) });
+    return [...values, { kind: "pressure", value: rounded(pressure, 2) }];
   }
 
-  /** Verifies the chip's id, and loads its factory calibration. */
-  private async setUp() {
+  /**
+   * Verifies the chip's id, and reads its factory calibration. We do this for every measurement,
+   * because the chip sends no checksum. A misread bit that we kept would distort all later values.
+   */
+  private async readCalibration() {
     const { address } = this.config;
     const { bus } = this.access;
     const [id = 0] = await bus.readRegister(address, CHIP_ID, 1);
@@ -155,13 +149,16 @@ function describeWrongChip(address: number, id: number): Diagnosis {
   return diagnose("bme280-other-chip", { address: hexOf(address), id: hexOf(id) });
 }
 
+/** The package's class, which is loaded for the first measurement. */
+let Package: typeof BME280 | undefined;
+
 /**
  * Creates the package's sensor object on our bus. We skip its constructor, which loads the native
  * module `i2c-bus` to open a bus that we would never use. An emulated bus must work without that
  * module. The constructor also sets the register numbers, so we supply those that are needed.
  */
 async function createPackageSensor(i2cAddress: number, i2cBus: PackageBus): Promise<BME280> {
-  const { default: Package } = await nativeModule("bme280-sensor", () => import("bme280-sensor"));
+  Package ??= (await nativeModule("bme280-sensor", () => import("bme280-sensor"))).default;
   return Object.assign(Object.create(Package.prototype), {
     i2cAddress,
     i2cBus,

@@ -24,7 +24,6 @@ const DECIMALS = 6;
  * driver writes the air pressure to `air`, from which this machine's CO₂ sensors read it.
  */
 export class IioDriver implements PolledDriver {
-  private device: KernelDevice | undefined;
   private faults: readonly MissingKind[] = [];
 
   constructor(
@@ -40,9 +39,10 @@ export class IioDriver implements PolledDriver {
 
   /** Returns the values of the channels that work. Throws if all of them fail. */
   async measure(): Promise<readonly Measurement[]> {
-    // We look the device up again after a failure, because its number in sysfs can change.
-    this.device ??= chooseDevice(await kernelDevices(this.files), this.wanted);
-    const { name, channels } = this.device;
+    // We look the device up every time, because its number in sysfs can change, and because its
+    // folder is incomplete while the kernel is adding it.
+    const device = chooseDevice(await kernelDevices(this.files), this.wanted);
+    const { name, channels } = device;
 
     const values: Measurement[] = [];
     const faults: MissingKind[] = [];
@@ -52,7 +52,7 @@ export class IioDriver implements PolledDriver {
       // `part` tells several values of the same kind apart.
       const part = sameKind.length > 1 ? { part: channel.id } : {};
       try {
-        const value = await this.readChannel(this.device, channel);
+        const value = await this.readChannel(device, channel);
         if (typeof value !== "number") faults.push({ kind, reason: value });
         else values.push({ kind, value, ...part });
       } catch (error) {
@@ -67,10 +67,7 @@ export class IioDriver implements PolledDriver {
 
     this.faults = faults;
     const [fault] = faults;
-    if (values.length === 0 && fault !== undefined) {
-      this.device = undefined;
-      throw new DiagnosisError(fault.reason);
-    }
+    if (values.length === 0 && fault !== undefined) throw new DiagnosisError(fault.reason);
     return values;
   }
 

@@ -41,15 +41,17 @@ export class Sht3xDriver implements PolledDriver {
     const { address } = this.place;
     const { bus, timers } = this.access;
     if (this.state === "unknown") {
-      this.state = "idle";
       // Another program may have started periodic measurements. If not, this command may fail.
       await bus.write(address, STOP).catch(() => {});
       await pause(timers, STOP_MS);
     }
 
+    // Only a complete measurement proves that the chip is idle, because the stop may have been lost.
+    this.state = "unknown";
     await bus.write(address, MEASURE);
     await pause(timers, MEASURE_MS);
     const [temperature = 0, humidity = 0] = wordsOf(await bus.read(address, ANSWER_BYTES));
+    this.state = "idle";
 
     // Convert the raw 16-bit values to °C and percent (section 4.13).
     return [
