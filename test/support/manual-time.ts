@@ -41,6 +41,11 @@ export class ManualTimers implements Timers {
     return this.pending.length;
   }
 
+  /** When the next timer fires, on the monotonic clock. This is Infinity if there is none. */
+  get nextDueMs(): Millis {
+    return this.earliest(Infinity)?.dueMs ?? Infinity;
+  }
+
   set(afterMs: Millis, callback: () => void): () => void {
     const timer = { dueMs: this.clock.monotonicMs() + Math.max(0, afterMs), callback };
     this.pending.push(timer);
