@@ -9,8 +9,10 @@ import { chmodSync, rmSync } from "node:fs";
 import { createServer, IncomingMessage, type Server } from "node:http";
 import { createServer as createSecureServer } from "node:https";
 import type { Socket } from "node:net";
+import type { Duplex } from "node:stream";
 import { type Address, addressOf, splitListen } from "#base/id";
 import { detectProtocol, gateConnections } from "#base/network/first-bytes";
+import { HEADERS_MAX, handleRequests } from "#base/network/http-server";
 import { listenAt, reachableAt } from "#base/network/listen";
 import type { Service } from "#base/service";
 import { markAsRoot } from "./auth/authorize.ts";
@@ -19,7 +21,6 @@ import { Clients } from "./auth/clients.ts";
 import { ApiApp } from "./http/app.ts";
 import { closeWithProblem } from "./http/error-responses.ts";
 import { OwnNamesReader } from "./http/own-names.ts";
-import { handleInTurn } from "./http/pipelining.ts";
 import { rootSocket } from "./http/root-socket.ts";
 import type { Live } from "./live/live.ts";
 import type { ApiOptions, HttpsListener } from "./options.ts";
@@ -308,42 +309,45 @@ function createRootServer(sockets: Set<Socket>): Server {
 
 /** Fastify listens at one address only, so each of our servers passes its requests on to it. */
 function attach(server: Server, { fastify }: ApiApp): void {
-  server.on("request", (request, response) => {
-    // A stopping Pi has already closed its live sockets. If it still answered on connections that
-    // are open, the dashboard would conclude that a proxy is blocking WebSockets.
-    if (!server.listening) {
-      request.socket.destroy();
-      return;
-    }
+  handleRequests(server, {
+    onRequest(request, response) {
+      // A stopping Pi has already closed its live sockets. If it still answered on connections that
+      // are open, the dashboard would conclude that a proxy is blocking WebSockets.
+      if (!server.listening) {
+        request.socket.destroy();
+        return;
+      }
 
-    // Don't treat a connection as idle while we are computing its response. The first request for a
-    // report can take a minute.
-    response.on("timeout", () => {
-      if (response.headersSent || !request.complete) request.socket.destroy();
-    });
-    // If a client pipelines several requests on one connection, handle them one at a time.
-    handleInTurn(request, response, () => fastify.routing(request, response));
+      // Don't treat a connection as idle while we are computing its response. The first request for a
+      // report can take a minute.
+      response.on("timeout", () => {
+        if (response.headersSent || !request.complete) request.socket.destroy();
+      });
+      fastify.routing(request, response);
+    },
+    onUpgrade(request, socket, head) {
+      // Node.js stops watching a connection that is being upgraded, so set our own timeout. The
+      // WebSocket turns it off once it is open.
+      request.socket.setTimeout(REQUEST_MS_MAX, () => socket.destroy());
+      fastify.server.emit("upgrade", request, socket, head);
+    },
+    onClientError: refuseRequest,
   });
-  server.on("upgrade", (request, socket, head) => {
-    // Node.js stops watching a connection that is being upgraded, so set our own timeout. The
-    // WebSocket turns it off once it is open.
-    request.socket.setTimeout(REQUEST_MS_MAX, () => socket.destroy());
-    fastify.server.emit("upgrade", request, socket, head);
-  });
-  server.on("clientError", (error: NodeJS.ErrnoException, socket) => {
-    // This event also fires for failed TLS handshakes, where no response can be sent.
-    if (error.code === "ECONNRESET" || /^ERR_(SSL|TLS)/.test(error.code ?? "")) socket.destroy();
-    else if (error.code === "HPE_HEADER_OVERFLOW") {
-      const detail =
-        `The URL and headers are larger than ${HEADER_BYTES_MAX} bytes in total. Shorten ` +
-        "them and try again.";
-      closeWithProblem(socket, 431, detail);
-    } else if (error.code === "ERR_HTTP_REQUEST_TIMEOUT") {
-      closeWithProblem(
-        socket,
-        408,
-        "The request took too long to arrive. Check your connection and try again.",
-      );
-    } else closeWithProblem(socket, 400, "The request isn't valid HTTP. Use HTTP/1.1 or HTTP/1.0.");
-  });
+}
+
+function refuseRequest(error: NodeJS.ErrnoException, socket: Duplex): void {
+  // This event also fires for failed TLS handshakes, where no response can be sent.
+  if (error.code === "ECONNRESET" || /^ERR_(SSL|TLS)/.test(error.code ?? "")) socket.destroy();
+  else if (error.code === "HPE_HEADER_OVERFLOW") {
+    const detail =
+      `The URL and headers are larger than ${HEADER_BYTES_MAX} bytes in total, or there are ` +
+      `more than ${HEADERS_MAX} headers. Shorten the request and try again.`;
+    closeWithProblem(socket, 431, detail);
+  } else if (error.code === "ERR_HTTP_REQUEST_TIMEOUT") {
+    closeWithProblem(
+      socket,
+      408,
+      "The request took too long to arrive. Check your connection and try again.",
+    );
+  } else closeWithProblem(socket, 400, "The request isn't valid HTTP. Use HTTP/1.1 or HTTP/1.0.");
 }

@@ -58,21 +58,6 @@ test("a forwarded port accepts writes from its own origin, but not from other or
   assert.equal(await sendFrom("http://192.0.2.7:3000"), 403);
 });
 
-test("a client may pipeline a few requests, but not hundreds", async (context) => {
-  const { port } = await serve(context);
-  const head = "GET /v1/rooms HTTP/1.1\r\nHost: localhost\r\n";
-  const countResponses = async (count: number) => {
-    const received = await raw(
-      port,
-      `${`${head}\r\n`.repeat(count - 1)}${head}Connection: close\r\n\r\n`,
-    );
-    return received.split("HTTP/1.1 200 ").length - 1;
-  };
-
-  assert.equal(await countResponses(20), 20);
-  assert.ok((await countResponses(500)) < 500);
-});
-
 test("large responses are compressed, except those for administrators", async (context) => {
   const { port, pi } = await serve(context);
   const headers = { "accept-encoding": "gzip" };

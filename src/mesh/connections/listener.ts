@@ -10,6 +10,7 @@ import type WebSocket from "ws";
 import { WebSocketServer } from "ws";
 import { type Address, addressOf, type NodeId } from "#base/id";
 import type { Log } from "#base/log";
+import { handleRequests } from "#base/network/http-server";
 import { listenAt } from "#base/network/listen";
 import { type PendingConnection, PendingConnections, plainHost } from "./pending-connections.ts";
 import { type ConnectionFailure, JOIN_PATH } from "./port.ts";
@@ -81,6 +82,8 @@ export class MeshListener {
       // Disable session resumption, so that every connection has to prove its key.
       secureOptions: constants.SSL_OP_NO_TICKET,
       maxHeaderSize: HEADER_BYTES_MAX,
+      // Otherwise, Node.js answers requests without a host itself, however many there are.
+      requireHostHeader: false,
     });
 
     server.on("connection", (socket: Socket) => this.pending.admit(socket));
@@ -95,21 +98,23 @@ export class MeshListener {
       if (!peer.ok) pending?.refuse(peer.error);
     });
 
-    // Failed TLS handshakes raise this event too.
-    server.on("clientError", (_, stream) => this.refuse(stream));
+    handleRequests(server, {
+      // Failed TLS handshakes arrive here too.
+      onClientError: (_, stream) => this.refuse(stream),
 
-    // A plain HTTP request gets the status 426 (Upgrade Required).
-    server.on("request", (request, response) => {
-      response.once("close", () => this.pending.of(request.socket)?.refuse());
-      response.writeHead(426, { connection: "close" }).end();
-    });
+      // A plain HTTP request gets the status 426 (Upgrade Required).
+      onRequest: (request, response) => {
+        response.once("close", () => this.pending.of(request.socket)?.refuse());
+        response.writeHead(426, { connection: "close" }).end();
+      },
 
-    server.on("upgrade", (request, duplex, head) => {
-      const stream = request.socket as TLSSocket;
-      const purpose = request.url === JOIN_PATH ? "join" : "connection";
-      this.webSockets.handleUpgrade(request, duplex, head, (ws) =>
-        this.accept(ws, stream, purpose),
-      );
+      onUpgrade: (request, duplex, head) => {
+        const stream = request.socket as TLSSocket;
+        const purpose = request.url === JOIN_PATH ? "join" : "connection";
+        this.webSockets.handleUpgrade(request, duplex, head, (ws) =>
+          this.accept(ws, stream, purpose),
+        );
+      },
     });
     return server;
   }

@@ -12,6 +12,7 @@ import {
   HANDSHAKES_PER_ADDRESS_MAX,
   HELLO_BYTES_MAX,
 } from "#mesh/connections/port";
+import { assertDropsFloods } from "../../support/pipelining.ts";
 import { until } from "../../support/until.ts";
 import {
   type Credentials,
@@ -311,4 +312,11 @@ test("no TLS session is resumed: each connection proves its key", async (t) => {
     await until("another connection", () => isReused !== undefined);
     assert.equal(isReused, false);
   }
+});
+
+test("a flood of pipelined requests is dropped", async (t) => {
+  const { address } = await start(t);
+  await assertDropsFloods(() =>
+    tlsConnect({ ...endOf(address), rejectUnauthorized: false, ...certificate }),
+  );
 });
