@@ -10,6 +10,7 @@ import { DAY_MS, SECOND_MS } from "#base/time/time";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { ownersByMac } from "../network/owners.ts";
 import { personName, phoneCode } from "../network/schemas.ts";
+import { phoneTable } from "../network/tables.ts";
 import { isSamePerson, phonesOf } from "./phones.ts";
 import type { CallerDocument } from "./schemas.ts";
 
@@ -34,24 +35,19 @@ export function cookieFor(registration: PhoneCookie): string {
 }
 
 /**
- * Returns the registration in a `Cookie` header, if that person is still registered. The code is
- * only verified later, when the visitor registers. Checking it here would allow guesses that don't
- * count against their rate limit.
+ * Returns the registration that a cookie's code belongs to. Anyone can make up a cookie, so a wrong
+ * code reveals nothing about the name or the address in it. Callers must limit the guesses.
  */
-export function formerRegistration(replica: Replica, header: unknown): CallerDocument["former"] {
-  const cookie = parseCookie(header);
-  if (cookie === undefined) return undefined;
-  const { person, mac, code } = cookie;
+export function formerRegistration(
+  replica: Replica,
+  { person, mac, code }: PhoneCookie,
+): CallerDocument["former"] {
+  const phone = phoneTable.get(replica, mac);
+  if (phone?.code === code) return { person: phone.person, mac, code };
 
-  // Suppose that the cookie says "Ana". If its MAC address is still hers, return both. If the
-  // address has another owner and nobody is called Ana any more, she was renamed, so return the new
-  // name. Otherwise, she no longer has that address, and only her name is returned.
-  const owner = ownersByMac(replica).get(mac);
-  const [phoneWithSameName] = phonesOf(replica, person);
-  if (owner !== undefined && (phoneWithSameName === undefined || isSamePerson(owner, person))) {
-    return { person: owner, mac, code };
-  }
-  return phoneWithSameName && { person: phoneWithSameName.value.person, code };
+  // The address is no longer registered, but the person's other devices may have the same code.
+  const other = phonesOf(replica, person).find(({ value }) => value.code === code);
+  return other && { person: other.value.person, code };
 }
 
 /**

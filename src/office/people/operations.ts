@@ -23,7 +23,7 @@ import { PERSON_PATTERN, phoneCode } from "../network/schemas.ts";
 import { phoneTable } from "../network/tables.ts";
 import { findBuilding } from "../rooms/place-of-request.ts";
 import { phoneChange, removalChanges, renameChanges } from "./changes.ts";
-import { cookieFor, findOtherAddresses, formerRegistration } from "./cookie.ts";
+import { cookieFor, findOtherAddresses } from "./cookie.ts";
 import type { People } from "./people.ts";
 import { isSamePerson, phonesOf } from "./phones.ts";
 import { personFor } from "./privacy.ts";
@@ -188,7 +188,7 @@ export const peopleOperations: readonly Operation<People>[] = [
       const host = { mac, ip, private_address: isPrivateMac(mac) };
       if (owner === undefined) {
         // The cookie may show that this phone was registered under an earlier MAC address.
-        const former = formerRegistration(replica, caller.cookie);
+        const former = people.findFormerRegistration(caller);
         return { ...host, ...(former && { former }) };
       }
 

@@ -10,17 +10,18 @@ import type { CallingHost, RequestSender } from "#feature/caller";
 import type { FeatureContext } from "#feature/feature";
 import { Refused } from "#feature/operation";
 import type { Requester } from "#feature/permission";
+import { VisitorLimits } from "../access/visitor-limits.ts";
 import type { Network } from "../network/network.ts";
 import { ownersByMac } from "../network/owners.ts";
 import { phoneTable } from "../network/tables.ts";
 import type { Rooms } from "../rooms/office-rooms.ts";
-import { parseCookie } from "./cookie.ts";
+import { formerRegistration, parseCookie } from "./cookie.ts";
 import { withBuildings } from "./person-building.ts";
 import { withRooms } from "./person-room.ts";
 import { checkPhones, checkWatches } from "./phones.ts";
 import { personDocuments } from "./presence.ts";
 import type { NameRequests } from "./requests.ts";
-import type { PersonDocument } from "./schemas.ts";
+import type { CallerDocument, PersonDocument } from "./schemas.ts";
 
 /**
  * A host in another subnet is recognised without a cookie for this long after it last had no owner.
@@ -32,6 +33,8 @@ const NEWCOMERS_MAX = 256;
 export class People {
   /** When each host in another subnet last sent a request while it had no owner, by MAC. */
   private readonly newcomers = new Map<string, Millis>();
+  /** Guessing a code with cookies must be as slow as guessing it by trying to register. */
+  private readonly cookieChecks = new VisitorLimits();
 
   constructor(
     private readonly context: FeatureContext,
@@ -67,6 +70,16 @@ export class People {
       const isNew = value !== undefined && !ownersByMac(replica).has(mac);
       if (isNew && this.network.isShared(mac)) throw new Refused(409, refusal("mac-shared"));
     }
+  }
+
+  /** Returns the registration that the sender's cookie proves, unless they have asked too often. */
+  findFormerRegistration({ cookie, clientKey }: RequestSender): CallerDocument["former"] {
+    const { replica, clock } = this.context;
+    const remembered = parseCookie(cookie);
+    if (remembered === undefined) return undefined;
+    if (!this.cookieChecks.take(1, { clientKey }, clock.monotonicMs())) return undefined;
+
+    return formerRegistration(replica, remembered);
   }
 
   /** Looks up an IP address in the MAC-to-IP map. Returns undefined unless one host has it now. */

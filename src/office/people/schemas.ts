@@ -74,8 +74,8 @@ export const callerSchema = v.object({
   former: optionalField(
     v.object({ person: v.string(), mac: v.exactOptional(v.string()), code: phoneCode }),
     "An earlier registration, read from the cookie. It is only included if the personal device " +
-      "isn't currently registered. `mac` is its previous address, if that address is still " +
-      "registered.",
+      "isn't currently registered, and the cookie's code is still valid. `mac` is its previous " +
+      "address, if that address is still registered.",
   ),
 });
 export type CallerDocument = v.InferOutput<typeof callerSchema>;

@@ -63,3 +63,20 @@ test("a Pi that can't read its neighbour table doesn't identify callers from an 
   await office.memory.run(2 * SECOND_MS);
   await refused;
 });
+
+test("a cookie with a wrong code reveals nothing, and guesses are limited", async (context) => {
+  const { near } = await twoSubnets(context);
+  const mac = macOf(2);
+  await near.change([phoneChange(mac, "Rui", CODE)]);
+  const former = async (person: string, code: string) => {
+    const guest = { ip: IP, clientKey: IP, cookie: cookieFor({ person, mac, code }) };
+    return (await near.call<CallerDocument>("GET /v1/me", undefined, guest)).former;
+  };
+
+  assert.equal(await former("Nobody", "00000000"), undefined);
+  assert.equal(await former("Rui", "00000000"), undefined, "a guessed name isn't confirmed");
+  assert.deepEqual(await former("Rui", CODE), { person: "Rui", mac, code: CODE });
+
+  for (let guess = 0; guess < 30; guess++) await former("Rui", "00000000");
+  assert.equal(await former("Rui", CODE), undefined);
+});

@@ -11,7 +11,7 @@ import { ownersByMac, writerOf } from "#office/network/owners";
 import { personKey } from "#office/network/shared/person-name";
 import { phoneTable } from "#office/network/tables";
 import { phoneChange } from "#office/people/changes";
-import { cookieFor, formerRegistration } from "#office/people/cookie";
+import { cookieFor, formerRegistration, parseCookie } from "#office/people/cookie";
 import { checkPhones, checkWatches } from "#office/people/phones";
 import { simRemoval } from "../../simulator/trust.ts";
 import { meet, Site } from "../../support/office-site.ts";
@@ -239,7 +239,8 @@ test("a cookie identifies a registration as long as its person exists, even afte
   const [site] = threeSites();
   const code = "12345678";
   const [cookie] = cookieFor({ person: "Zé Silva", mac: MAC, code }).split(";");
-  const former = () => formerRegistration(site.replica, `other=1; ${cookie}`);
+  const former = () =>
+    formerRegistration(site.replica, parseCookie(`other=1; ${cookie}`) ?? assert.fail());
 
   site.change(phoneChange(MAC, "Zé", code), 0);
   assert.deepEqual(former(), { person: "Zé", mac: MAC, code });
@@ -247,5 +248,5 @@ test("a cookie identifies a registration as long as its person exists, even afte
   assert.equal(former(), undefined, "a removed person stays removed");
   site.change(phoneChange(LAPTOP, "Zé Silva", code), 2);
   assert.deepEqual(former(), { person: "Zé Silva", code });
-  assert.equal(formerRegistration(site.replica, "watercooler_phone=%%&code=1"), undefined);
+  assert.equal(parseCookie("watercooler_phone=%%&code=1"), undefined);
 });
