@@ -86,3 +86,19 @@ test("a phone's owner is only named while the phone is registered", async (conte
   targetTable.set(pi.context, key, { value: 22, before: null }, BY_MQTT);
   assert.deepEqual(await targetEvents(pi), ["mqtt null lab-pi 22"]);
 });
+
+test("the system log records who changed a secret, but never the secret", async (context) => {
+  const { lab } = await twoPis(context);
+  const { mock } = context.mock.method(lab.context.log, "write");
+  const url = "https://127.0.0.1:9/hush?key=hush";
+  const fan = { platform: "http", name: "Fan", kind: "switch", on_url: url, off_url: url };
+
+  await lab.call("PUT /v1/devices/fan", { ...fan, password: "hush" });
+  await lab.call("PATCH /v1/devices/fan", { name: "Big fan" });
+  await lab.call("DELETE /v1/devices/fan");
+  await lab.call("PATCH /v1/settings", { heartbeat: { url } });
+
+  const logged = JSON.stringify(mock.calls.map((call) => call.arguments));
+  assert.match(logged, /device\/fan.*setting\/heartbeat/);
+  assert.doesNotMatch(logged, /hush/);
+});

@@ -13,6 +13,7 @@ import { isAuthenticated } from "#feature/author";
 import type { ActionDetails, AuditedAction } from "#feature/caller";
 import type { NodeContext } from "#mesh/node-context";
 import { ofTables } from "#mesh/tables/cached";
+import { deviceTable } from "../../devices/tables.ts";
 import { isIpAddress } from "../../network/shared/visitor-address.ts";
 import { nodeName } from "../../nodes/node-views.ts";
 import { officeWallMs } from "../../nodes/office-clock.ts";
@@ -101,13 +102,15 @@ function writeToSystemLog({ log }: NodeContext, event: AuditEvent): void {
   // A visitor with a registered phone is named by the phone's MAC address. We must be able to erase
   // that address later, so it is kept out of the system log.
   const mayLogName = isAuthenticated(author) || isIpAddress(name);
+  // Only administrators may read a device's settings, because a URL in them can contain a key.
+  const mayLogValues = !deviceTable.has(key);
   log.write("info", AUDIT_MESSAGE, {
     key,
     kind,
     ...(mayLogName && { who: name }),
     ...(address && { address }),
-    ...(value && { value }),
-    ...(before && { before }),
+    ...(mayLogValues && value && { value }),
+    ...(mayLogValues && before && { before }),
   });
 }
 
