@@ -5,6 +5,7 @@ import { PASSWORD_LENGTH_MIN } from "#office/access/shared/passwords";
 import { failure, type WriteResult } from "../connection/requests.ts";
 import { NAME_LENGTH_MAX } from "../forms/name-length.ts";
 import { focusOnOpen } from "../parts/controls.tsx";
+import { helpHref } from "../parts/help-pages.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 
 export function NameField({ name }: { readonly name?: string | undefined }) {
@@ -43,6 +44,7 @@ export function CurrentPassword(props: { label: string; given?: string | undefin
 
 export function NewPassword() {
   const t = useTexts("access");
+  const tCommon = useTexts("common");
   const [isShown, setShown] = useState(false);
   return (
     <>
@@ -61,6 +63,14 @@ export function NewPassword() {
       </label>
       <p id="password-help" class="muted">
         {t("passwordHelp", { length: PASSWORD_LENGTH_MIN })}
+        {location.protocol === "http:" && (
+          <>
+            {` ${t("passwordUnencrypted")} `}
+            <a href={helpHref("encryption")} target="_blank" rel="noreferrer">
+              {tCommon("help.learnMore")}
+            </a>
+          </>
+        )}
       </p>
       <label class="tick">
         <input type="checkbox" checked={isShown} onChange={() => setShown(!isShown)} />

@@ -30,6 +30,7 @@ export const HELP_PAGES = {
 
   // Sections within a view
   chips: "wiring.html#look-up-a-chip",
+  encryption: "security.html#set-up-https",
   updates: "operations.html#update-watercooler",
 } as const;
 
