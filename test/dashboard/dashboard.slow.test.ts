@@ -6,11 +6,11 @@ import { join } from "node:path";
 import test from "node:test";
 import { controlFeature } from "#office/control/feature";
 import { nodesFeature } from "#office/nodes/feature";
+import { removedPiTable } from "#office/nodes/tables";
 import { overviewFeature } from "#office/overview/feature";
 import type { OccupancyView } from "#office/rooms/views";
 import { ruleChange } from "#office/settings/changes";
 import { READY_RULES } from "#office/settings/shared/ready-rules";
-import { removedPiTable } from "#trust/members/tables";
 import { LiveReader, serve, trustEverybody } from "../support/api-harness.ts";
 import { node } from "../support/example-views.ts";
 import {

@@ -2,7 +2,8 @@ import { equalBytes, utf8 } from "#base/bytes/bytes";
 import { type NodeId, nodeIdOfKey } from "#base/id";
 import type { ReplicaPorts } from "#mesh/protocol/replica/replica";
 import { writeRecord } from "#mesh/tables/lww-map-write";
-import { removalIn, removedPiTable } from "#trust/members/tables";
+import { removedPiTable } from "#office/nodes/tables";
+import { removalIn } from "#trust/members/tables";
 
 // Hashes and signatures for the simulation: fast and deterministic, but not secure.
 

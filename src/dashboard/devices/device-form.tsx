@@ -86,8 +86,10 @@ export function DeviceForm({ office, id, settings, room }: Props) {
   // No schema lists the password. It is offered for a login, for switching by URL, or as a key.
   const hasPassword = schema.properties?.username || schema.properties?.on_url || hasKey;
   const pi = office.nodes.get(String(values.node));
-  const optionLabel = (value: unknown) =>
-    office.nodes.get(String(value))?.name ?? titleOf(String(value));
+  const optionLabel = (value: unknown) => {
+    const fallback = value === baseSettings.node ? locale.t("removedPi") : titleOf(String(value));
+    return office.nodes.get(String(value))?.name ?? fallback;
+  };
   const i2cPlatforms = platforms.filter((candidate) => candidate.settings.properties?.i2c_bus);
   const rooms = [...office.rooms.keys()].sort().map((key) => ({ key, name: roomName(key) }));
   const suggestions = rooms.map(({ name }) => name);

@@ -123,7 +123,8 @@ export function DeviceTable({ office, read, without, ...tableProps }: TableProps
   if (rows === undefined) return status;
 
   const roomOf = ({ device }: DeviceRow) => roomName(device.room);
-  const piOf = ({ device }: DeviceRow) => piName(device.served_by ?? device.node, office);
+  const piOf = ({ device }: DeviceRow) =>
+    office.nodes.get(device.served_by ?? device.node)?.name ?? device.node_name;
   const statusText = (row: DeviceRow) => describeStatus(row, t).text;
   const columns: readonly Column<DeviceRow>[] = [
     {

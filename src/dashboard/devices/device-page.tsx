@@ -61,6 +61,11 @@ export function DevicePage({ office, id }: { office: LiveOffice; id: string }) {
   const room = office.rooms.get(device.room);
   // After a failover, `served_by` differs from the Pi that the device was added to.
   const pi = device.served_by ?? device.node;
+  const piLink = office.nodes.has(pi) ? (
+    <a href={piHref(pi)}>{piName(pi, office)}</a>
+  ) : (
+    tCommon("removedPi")
+  );
   // A wireless sensor can be received by several Pis.
   const heardByNames = device.heard_by?.map((piId) => piName(piId, office)).join(", ");
   const facts = [
@@ -70,7 +75,7 @@ export function DevicePage({ office, id }: { office: LiveOffice; id: string }) {
         {roomName(device.room)}
       </a>,
     ],
-    [t("servedBy"), !device.heard_by && <a href={piHref(pi)}>{piName(pi, office)}</a>],
+    [t("servedBy"), !device.heard_by && piLink],
     [t("heardBy"), heardByNames],
     [t("columns.type"), optionalText(t, "platforms", device.platform) ?? device.platform],
     [

@@ -48,7 +48,7 @@ function ConflictPanel({ conflict, office }: PanelProps) {
   const path = `${PATH}/${conflict.id}`;
 
   const describeValue = (side: "kept" | "lost") => {
-    const value = conflictValue(conflict, side, [...office.nodes.values()]);
+    const value = conflictValue(conflict, side, [...office.nodes.values()], locale.t("removedPi"));
     if (side === "kept" && conflict.is_deleted) {
       const { name, field } = conflict;
       return name && field ? t("itemDeleted", { name }) : t("deleted");

@@ -18,7 +18,7 @@ import { ofTables } from "#mesh/tables/cached";
 import { ONLY } from "#mesh/tables/keys";
 import { absentNodes, type Contact, contactWith, silentNodes, unprovenNodes } from "./contact.ts";
 import { distinctName } from "./shared/distinct-name.ts";
-import { connectionsTable, nodeTable } from "./tables.ts";
+import { connectionsTable, nodeTable, removedPiTable } from "./tables.ts";
 
 export interface NodeView extends Contact {
   readonly id: NodeId;
@@ -139,14 +139,18 @@ export function chosenRoomOfNode(node: OriginState): string {
   return nodeRecordOf(node)?.isRoomUnchosen ? "" : roomOfNode(node);
 }
 
-/** Returns a node's name, or the end of its ID if no valid name is known. */
+/** Returns a node's name, even after its removal, or the end of its ID if no valid name is known. */
 export function nodeName(replica: Replica, id: NodeId): string {
   return publishedNames(replica).get(id) ?? id.slice(-8).toLowerCase();
 }
 
-/** Returns the name that each node has published. The map is cached until `nodeTable` changes. */
-const publishedNames = ofTables([nodeTable], (replica): ReadonlyMap<NodeId, string> => {
+/** Returns the name that each node has published, or had when it was removed. */
+const publishedNames = ofTables([nodeTable, removedPiTable], (replica) => {
   const names = new Map<NodeId, string>();
+  for (const { key, value } of removedPiTable.rows(replica)) {
+    if (value.name !== undefined && isName(value.name)) names.set(key.node, value.name);
+  }
+
   for (const state of replica.origins()) {
     const name = nodeRecordOf(state)?.name;
     if (name !== undefined && isName(name)) names.set(state.origin, name);

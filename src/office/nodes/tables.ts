@@ -9,7 +9,7 @@ import { bytes, many, nested, optional, record, text, uint } from "#base/bytes/t
 import { isName } from "#base/readings/reading";
 import { MINUTE_MS } from "#base/time/time";
 import { EXAMPLE_KEY } from "#feature/fields";
-import { nodeKey, singleKey } from "#mesh/tables/keys";
+import { keyOfParts, nodeKey, singleKey } from "#mesh/tables/keys";
 import { lwwMap } from "#mesh/tables/lww-map";
 import { nodeIdField, singleWriterTable } from "#mesh/tables/single-writer-table";
 import { faultRecord } from "./fault-record.ts";
@@ -102,3 +102,40 @@ export const faultsTable = singleWriterTable({
 });
 
 export const NODE_TABLES = [nodeTable, piTable, connectionsTable, aliveTable, faultsTable];
+
+/**
+ * A removal lists members by this many characters from the end of their ids, because complete ids
+ * would not fit into its entry. These characters hold 70 bits of the member's key.
+ */
+export const ID_SUFFIX_LENGTH = 12;
+/**
+ * How many Pis a removal can list as staying members after the Pi that admitted them is removed.
+ * This many ID suffixes fit into one value, even with the longest name.
+ */
+export const STAYING_MAX = 240;
+
+/**
+ * The removed Pis. If a Pi is removed through several Pis, each writes its own row, and a Pi that
+ * it had admitted only stays if all of those rows list it.
+ */
+export const removedPiTable = lwwMap({
+  name: "removed-pi",
+  key: keyOfParts({ node: nodeKey, remover: nodeKey }),
+  schema: v.object({
+    /** The name is kept here, because the Pi's own entries are deleted. */
+    name: v.optional(v.pipe(v.string(), v.maxLength(64))),
+    /** The end of the ID of each Pi that the removed Pi had admitted up to that point. */
+    staying: v.pipe(
+      v.array(v.pipe(v.string(), v.length(ID_SUFFIX_LENGTH))),
+      v.maxLength(STAYING_MAX),
+    ),
+  }),
+  log: ["name"],
+  usesReserve: true,
+  logCategory: "access",
+  example: {
+    key: { node: EXAMPLE_KEY, remover: EXAMPLE_KEY },
+    value: { name: "lab-pi", staying: [] },
+  },
+  lists,
+});

@@ -7,10 +7,11 @@ import type { NodeId } from "#base/id";
 import { err, ok, type Result } from "#base/result";
 import type { NodeContext } from "#mesh/node-context";
 import { recordAction } from "#office/access/audit/write";
+import { STAYING_MAX } from "#office/nodes/tables";
 import type { OpenedTrust } from "../open-trust.ts";
 import { isPermitFor, issueCredential, type Permit } from "./credential.ts";
 import { decideCodeState, usersOf } from "./join-codes.ts";
-import { admittedTable, joinCodeTable, STAYING_MAX } from "./tables.ts";
+import { admittedTable, joinCodeTable } from "./tables.ts";
 
 const ROOT = { kind: "root", name: "root" };
 

@@ -6,7 +6,7 @@
 // another Pi, so an item's origin doesn't prove that it is harmless.
 
 import * as v from "valibot";
-import { type NodeId, shortId } from "#base/id";
+import type { NodeId } from "#base/id";
 import type { Millis } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
 import { EXAMPLE_KEY, instant, list, optionalField, textParameter, yesOrNo } from "#feature/fields";
@@ -30,7 +30,7 @@ import { findNode } from "#office/nodes/operations";
 import { listOpenCodes } from "./join-codes.ts";
 import { membersOf } from "./members.ts";
 import { type FullAccessDocument, fullAccessSchema } from "./schemas.ts";
-import { admittedTable, joinCodeTable, removedPiTable } from "./tables.ts";
+import { admittedTable, joinCodeTable } from "./tables.ts";
 
 const removalQuery = v.strictObject({
   administrator: optionalField(
@@ -208,8 +208,7 @@ function collectPis(context: FeatureContext): Grant[] {
 
 function describeOrigin(replica: Replica, created: Creation) {
   const pi = created.pi as NodeId;
-  const removal = removedPiTable.rows(replica).find(({ key }) => key.node === pi);
-  const name = removal ? (removal.value.name ?? shortId(pi)) : nodeName(replica, pi);
+  const name = nodeName(replica, pi);
   return { created_by: describeGrantor(replica, created), created_on: pi, created_on_name: name };
 }
 

@@ -29,16 +29,10 @@ import {
   nodeVersion,
 } from "#office/nodes/operations";
 import { nodeDocument, nodeSchema } from "#office/nodes/schemas";
-import { nodeTable, piTable } from "#office/nodes/tables";
+import { nodeTable, piTable, removedPiTable, STAYING_MAX } from "#office/nodes/tables";
 import { listOpenCodes } from "./join-codes.ts";
 import { membershipSchema } from "./schemas.ts";
-import {
-  admittedTable,
-  idSuffix,
-  removedPiTable,
-  revokedCodeTable,
-  STAYING_MAX,
-} from "./tables.ts";
+import { admittedTable, idSuffix, revokedCodeTable } from "./tables.ts";
 
 interface Member {
   readonly id: NodeId;

@@ -1,13 +1,12 @@
-// The replicated tables for join codes, admissions and removed Pis. Together with the credentials,
-// they determine who belongs to the office.
+// The replicated tables for join codes and admissions. Together with the credentials and
+// `removedPiTable`, they determine who belongs to the office.
 //
 // A new Pi is admitted by an existing member. When that member is removed, the removal lists the
 // Pis that it had admitted so far as "staying". Those remain members, but the removed Pi can't
 // admit any others.
 //
-// In a table's declaration, `log` selects what the audit log records, `lists` names the API's live
-// lists to refresh, and `usesReserve` allows writes even on a Pi that has used up its storage
-// quota.
+// In a table's declaration, `log` selects what the audit log records, and `usesReserve` allows
+// writes even on a Pi that has used up its storage quota.
 
 import * as v from "valibot";
 import { type NodeId, parseNodeId } from "#base/id";
@@ -19,21 +18,10 @@ import { keyOfParts, nodeKey, textKey } from "#mesh/tables/keys";
 import { lwwMap } from "#mesh/tables/lww-map";
 import { EXAMPLE_ID, ID_PATTERN } from "#office/access/schemas";
 import { creationSchema, EXAMPLE_CREATION } from "#office/access/tables";
+import { ID_SUFFIX_LENGTH, removedPiTable } from "#office/nodes/tables";
 import { usesField } from "./schemas.ts";
 
-/**
- * A removal lists members by this many characters from the end of their ids, because complete ids
- * would not fit into its entry. These characters hold 70 bits of the member's key.
- */
-const ID_SUFFIX_LENGTH = 12;
-/**
- * How many Pis a removal can list as staying members after the Pi that admitted them is removed.
- * This many ID suffixes fit into one value, even with the longest name.
- */
-export const STAYING_MAX = 240;
-
 const codeKey = textKey((id) => ID_PATTERN.test(id));
-const lists = ["nodes", "mesh"];
 
 /** All join codes by id, including revoked ones. Only a code's public key is ever stored. */
 export const joinCodeTable = lwwMap({
@@ -82,32 +70,6 @@ export const admittedTable = lwwMap({
   usesReserve: true,
   example: { key: { node: EXAMPLE_KEY, admitter: EXAMPLE_KEY }, value: { code: EXAMPLE_ID } },
   lists: ["access"],
-});
-
-/**
- * The removed Pis. If a Pi is removed through several Pis, each writes its own row, and a Pi that
- * it had admitted only stays if all of those rows list it.
- */
-export const removedPiTable = lwwMap({
-  name: "removed-pi",
-  key: keyOfParts({ node: nodeKey, remover: nodeKey }),
-  schema: v.object({
-    /** The name is kept for the audit log, because the Pi's own entries are deleted. */
-    name: v.optional(v.pipe(v.string(), v.maxLength(64))),
-    /** The `idSuffix` of each Pi that the removed Pi had admitted up to that point. */
-    staying: v.pipe(
-      v.array(v.pipe(v.string(), v.length(ID_SUFFIX_LENGTH))),
-      v.maxLength(STAYING_MAX),
-    ),
-  }),
-  log: ["name"],
-  usesReserve: true,
-  logCategory: "access",
-  example: {
-    key: { node: EXAMPLE_KEY, remover: EXAMPLE_KEY },
-    value: { name: "lab-pi", staying: [] },
-  },
-  lists,
 });
 
 export const MEMBER_TABLES = [joinCodeTable, revokedCodeTable, admittedTable, removedPiTable];

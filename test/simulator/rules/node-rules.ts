@@ -5,7 +5,7 @@ import { OTHERS_FLUSH_MS, OWN_FLUSH_MS, SELDOM_FLUSH_MS } from "#mesh/persistenc
 import type { Entry } from "#mesh/protocol/replica/entry";
 import { INCARNATION_KEY } from "#mesh/protocol/replica/incarnation-start";
 import type { StoredEntry } from "#mesh/store/port";
-import { removedPiTable } from "#trust/members/tables";
+import { removedPiTable } from "#office/nodes/tables";
 import { entryCodec } from "../frames.ts";
 import type { SimHost } from "../host.ts";
 import { simTrust } from "../trust.ts";

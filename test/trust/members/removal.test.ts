@@ -4,8 +4,9 @@ import { utf8 } from "#base/bytes/bytes";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { JSON_BYTES_MAX } from "#mesh/tables/lww-map-write";
 import { deviceTable } from "#office/devices/tables";
+import { removedPiTable, STAYING_MAX } from "#office/nodes/tables";
 import type { JoinCodeDocument } from "#trust/members/schemas";
-import { idSuffix, removedPiTable, STAYING_MAX } from "#trust/members/tables";
+import { idSuffix } from "#trust/members/tables";
 import type { MemoryPi } from "../../support/memory-office.ts";
 import {
   askToJoin,
@@ -185,4 +186,16 @@ test("the largest possible removal record fits into one value", () => {
 
   assert.ok(utf8(json).length <= JSON_BYTES_MAX);
   assert.ok(removedPiTable.parse(removedPiTable.entryKey({ node: id, remover: id }), json).ok);
+});
+
+test("a removed Pi is still called by its name", async (t) => {
+  const office = new TrustedOffice(t);
+  const first = await office.first();
+  const old = await office.admit(first, "old");
+  await old.call("PUT /v1/devices/desk", { platform: "push", name: "Desk" });
+  await office.agree([first, old]);
+
+  await remove(first, old);
+  const [desk] = await first.call<{ node_name: string }[]>("GET /v1/devices");
+  assert.equal(desk?.node_name, "old");
 });

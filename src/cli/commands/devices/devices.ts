@@ -9,7 +9,7 @@ import { findProblems } from "#config/check";
 import { parseText } from "#config/yaml-text";
 import { deviceSchema } from "#firmware-bridge/catalogue";
 import { deviceDetailsSchema } from "#office/devices/schemas";
-import { piName } from "#office/nodes/shared/pi-name";
+import { describePi } from "#office/nodes/shared/pi-name";
 import { selfSchema } from "#office/status/schemas";
 import type { Cli } from "../../cli.ts";
 import { addPeriod, addPlaceFilters, type Filters, fromOption } from "../../filters.ts";
@@ -230,7 +230,7 @@ async function save(
   const { id, settings, warning } = saved;
   const title = (await roomNames(cli))(saved.room);
   const place = roomsBeforeSave.has(saved.room) ? title : `the new room ${title}`;
-  const location = `It is in ${place} and is connected to ${piName(pis, saved.node)}.`;
+  const location = `It is in ${place} and is connected to ${describePi(pis, saved.node)}.`;
   const change = describeSave(id, String(name), before.stored);
   cli.report({ id, settings, warning }, `${change} ${location}\n`);
   if (warning !== undefined) cli.stderr(`warning: ${warning}\n`);

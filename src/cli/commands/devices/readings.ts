@@ -20,7 +20,7 @@ import {
 } from "#office/devices/schemas";
 import { calibrated, withChannel } from "#office/devices/shared/calibration";
 import { signalQuality } from "#office/devices/shared/signal";
-import { piName } from "#office/nodes/shared/pi-name";
+import { describePi } from "#office/nodes/shared/pi-name";
 import { type ReadingDocument, readingSchema } from "#office/rooms/schemas";
 import type { Cli } from "../../cli.ts";
 import { applyFilters, explainEmpty, type Filters } from "../../filters.ts";
@@ -79,8 +79,9 @@ export async function show(cli: Cli, wanted: string | undefined, filters: Filter
       title: "PI",
       // Show the Pis that receive a wireless device. Otherwise, show the Pi that is handling the
       // device now, or else the one that it is assigned to.
-      cell: ({ node, served_by, heard_by = [] }) =>
-        heard_by.map((id) => piName(pis, id)).join(", ") || piName(pis, served_by ?? node),
+      cell: ({ node, node_name, served_by, heard_by = [] }) =>
+        heard_by.map((id) => describePi(pis, id)).join(", ") ||
+        describePi(pis, served_by ?? node, `${node_name} (removed)`),
     },
     {
       title: "STATE",
@@ -108,7 +109,7 @@ export async function show(cli: Cli, wanted: string | undefined, filters: Filter
 
   const settings = (await fetchDeviceSettings(cli).catch(() => undefined))?.[first.id];
   const settingsText =
-    settings && `\n${stringify({ ...settings, node: piName(pis, settings.node) })}`;
+    settings && `\n${stringify({ ...settings, node: describePi(pis, settings.node) })}`;
   const channelHints = (first.channels ?? []).map(({ kind, names, used }) => {
     const channelList = names.map((name) => (name === used ? `${name} (in use)` : name)).join(", ");
     const command = `watercooler devices set-channel ${first.id} ${kind} NAME`;
@@ -132,7 +133,7 @@ export async function discover(cli: Cli, { for: waitS }: { readonly for: number 
   const table = cli.table<DiscoveredDeviceDocument>(discovered, [
     { title: "ID", cell: ({ id }) => id },
     { title: "TYPE", cell: ({ what }) => what },
-    { title: "PI", cell: ({ node }) => piName(pis, node) },
+    { title: "PI", cell: ({ node }) => describePi(pis, node) },
     { title: "LOCATION", cell: ({ where }) => where, dropRank: 1 },
     { title: "READINGS", cell: ({ values }) => valuesText(values, degrees) },
     ...(discovered.some(({ signal }) => signal !== undefined) ? [SIGNAL_COLUMN] : []),

@@ -1,7 +1,7 @@
 // Prepares the values of a conflict for people, in the dashboard and in commands.
 
 import { isMapping } from "#base/settings/values";
-import { piName } from "../../nodes/shared/pi-name.ts";
+import { describePi } from "../../nodes/shared/pi-name.ts";
 import type { ConflictDocument } from "../schemas.ts";
 
 /**
@@ -12,10 +12,12 @@ export function conflictValue(
   conflict: ConflictDocument,
   side: "kept" | "lost",
   pis: readonly { id: string; name: string }[],
+  removedText?: string,
 ): unknown {
   const { value } = conflict[side];
-  if (conflict.field === "node" && typeof value === "string") return piName(pis, value);
+  if (conflict.field === "node" && typeof value === "string")
+    return describePi(pis, value, removedText);
   if (!isMapping(value) || typeof value.node !== "string") return value;
 
-  return { ...value, node: piName(pis, value.node) };
+  return { ...value, node: describePi(pis, value.node, removedText) };
 }
