@@ -1,6 +1,6 @@
 #!/bin/sh
 # sh from-clone.sh ARCH VERSION: builds the package on a Pi, for install.sh. It runs without root,
-# in a copy of the sources that is deleted afterwards. Every step must fit a Pi with 512 MB.
+# in a copy of the sources that is deleted afterwards. Every step must fit a Pi with 1 GB.
 # It exits with 69 if a download has failed, so that the installer can give the right advice.
 set -eu
 
