@@ -82,6 +82,7 @@ const IMPURE_FILES = [
   "src/base/network/authorities.ts",
   "src/base/network/dispatcher.ts",
   "src/base/network/first-bytes.ts",
+  "src/base/network/http-server.ts",
   "src/base/network/listen.ts",
   "src/base/network/proxy.ts",
   "src/base/readings/files/from-disk.ts",

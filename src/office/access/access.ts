@@ -9,6 +9,7 @@ import type { Caller, CallingHost, RequestSender, Rights } from "#feature/caller
 import type { FeatureContext } from "#feature/feature";
 import { Refused } from "#feature/operation";
 import type { Requester } from "#feature/permission";
+import { VisitorLimits } from "#feature/visitor-limits";
 import { peopleFeature } from "../people/feature.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { FailedSignIns } from "./audit/failed-sign-ins.ts";
@@ -19,7 +20,6 @@ import { PasswordChecks } from "./password-checks.ts";
 import { sessionRights } from "./sessions.ts";
 import { FirstSetup } from "./setup.ts";
 import { tokenRights } from "./tokens.ts";
-import { VisitorLimits } from "./visitor-limits.ts";
 
 export class Access {
   readonly passwords: PasswordChecks;

@@ -10,7 +10,7 @@ import type { CallingHost, RequestSender } from "#feature/caller";
 import type { FeatureContext } from "#feature/feature";
 import { Refused } from "#feature/operation";
 import type { Requester } from "#feature/permission";
-import { VisitorLimits } from "../access/visitor-limits.ts";
+import { VisitorLimits } from "#feature/visitor-limits";
 import type { Network } from "../network/network.ts";
 import { ownersByMac } from "../network/owners.ts";
 import { phoneTable } from "../network/tables.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { VisitorLimits } from "#office/access/visitor-limits";
+import { VisitorLimits } from "#feature/visitor-limits";
 
 test("a flood of requests from spoofed addresses doesn't block a registered phone", () => {
   const limits = new VisitorLimits();
