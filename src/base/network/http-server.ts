@@ -22,7 +22,7 @@ interface RequestHandlers {
 export function handleRequests(server: Server, handlers: RequestHandlers): void {
   // Node.js 20 silently drops the headers beyond this count, which could hide a proxy's
   // `X-Forwarded-For`. Keeping one more than we allow shows us which requests to refuse. Without
-  // any limit, thousands of empty headers on each connection would use up the memory.
+  // any limit, thousands of empty headers on each connection would take a lot of memory.
   server.maxHeadersCount = HEADERS_MAX + 1;
 
   const checkHeaders = ({ rawHeaders, socket }: IncomingMessage, handle: () => void) => {
