@@ -4,10 +4,10 @@ import { isPrivateMac } from "#base/mac";
 import { setNewest } from "#base/set-newest";
 import { runTool } from "../run-tool.ts";
 
-/** The IEEE assigns 24-bit prefixes, and subdivides some of them into 36-bit prefixes. */
+/** The IEEE assigns 24-bit prefixes, and subdivides some of them into 28-bit or 36-bit prefixes. */
 const LARGE_BLOCK_DIGITS = 6;
 const SMALL_BLOCK_DIGITS = 9;
-/** The owner that the database lists for a subdivided prefix. */
+/** The database leaves out most subdivided prefixes, and lists this owner for the others. */
 const DIVIDED = "IEEE Registration Authority";
 const REMEMBERED_MAX = 1_024;
 
@@ -27,12 +27,12 @@ export function createMakerLookup(): (mac: string) => Promise<string | undefined
 
     const digits = mac.replaceAll(":", "").toUpperCase();
     const large = await lookUp(digits.slice(0, LARGE_BLOCK_DIGITS));
-    const maker = large === DIVIDED ? await lookUp(digits.slice(0, SMALL_BLOCK_DIGITS)) : large;
-    return maker === DIVIDED ? undefined : maker;
+    return large ?? lookUp(digits.slice(0, SMALL_BLOCK_DIGITS));
   };
 }
 
 async function query(digits: string): Promise<string | undefined> {
   const answer = await runTool("systemd-hwdb", ["query", `OUI:${digits}`], "").catch(() => "");
-  return /^ID_OUI_FROM_DATABASE=(.+)$/m.exec(answer)?.[1];
+  const maker = /^ID_OUI_FROM_DATABASE=(.+)$/m.exec(answer)?.[1];
+  return maker === DIVIDED ? undefined : maker;
 }
