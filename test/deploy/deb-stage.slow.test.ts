@@ -16,8 +16,7 @@ import { gunzipSync } from "node:zlib";
 
 const PROGRAM = "usr/lib/watercooler";
 const MODULES = `${PROGRAM}/node_modules`;
-/** The command that lints the man pages. The check is skipped if mandoc isn't installed. */
-const MAN_LINT = ["mandoc", "-T", "lint", "-W", "error"];
+const noMandoc = spawnSync("mandoc", { input: "" }).error !== undefined && "needs mandoc";
 
 const runProgram = (file: string, ...args: readonly string[]) =>
   spawnSync(file, args, { encoding: "utf8" });
@@ -81,11 +80,13 @@ test("the Debian package is complete", async (t) => {
     const { properties } = JSON.parse(schema) as { properties: Record<string, object> };
     for (const key of Object.keys(properties))
       assert.match(keys, new RegExp(`^\\.SS "${key}"`, "m"));
+  });
 
-    for (const text of [commands, keys]) {
-      const [file = "", ...args] = MAN_LINT;
-      const linted = spawnSync(file, args, { encoding: "utf8", input: text });
-      if (linted.error === undefined) assert.equal(linted.stdout, "");
+  await t.test("its man pages have no syntax errors", { skip: noMandoc }, () => {
+    for (const page of ["man1/watercooler.1.gz", "man5/watercooler.yaml.5.gz"]) {
+      const path = inStage(`usr/share/man/${page}`);
+      const { status, stdout } = runProgram("mandoc", "-T", "lint", "-W", "error", path);
+      assert.equal(status, 0, stdout);
     }
   });
 
