@@ -33,6 +33,22 @@ test("history draws a chart with gaps, the value range and a time axis", async (
   );
 });
 
+test("history uses the terminal's locale and time zone", async (context) => {
+  const points = [[timeAt(0), 21.5, 21.5, 21.5]];
+  const { url } = await fakeNode(context, { [PATH]: { ...SERIES, points } });
+  const terminals = [
+    [{ LANG: "de_DE@euro", TZ: "Europe/Berlin" }, /21,5 °C.*\b0?9:00/s],
+    [{ LANG: "en_US.UTF-8", TZ: "America/St_Johns" }, /21\.5 °C.*4:30\sAM/s],
+    // This is a valid locale for the system, but not a language tag.
+    [{ LANG: "de_DE.UTF-8", LC_ALL: "POSIX", TZ: "UTC" }, /21\.5 °C.*08:00/s],
+  ] as const;
+
+  for (const [env, expected] of terminals) {
+    const { stdout, stderr } = await run([...ARGS, "--node", url], env);
+    assert.match(stdout + stderr, expected);
+  }
+});
+
 test("history --json and --csv print the node's response unchanged", async (context) => {
   const { url } = await fakeNode(context, {
     [PATH]: (request: { headers: { accept?: string } }, response: { end(text: string): void }) =>
