@@ -1,23 +1,16 @@
 // Starts Pis with the environment of the systemd unit.
 import { spawn } from "node:child_process";
-import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { PROGRAM } from "#test/support/cli-harness";
 import { NodeProcess } from "#test/support/node-process";
 import type { RealOffice } from "#test/support/real-office";
+import { RUNTIME_ENV } from "#test/support/service-unit";
 import { ROOT } from "../test/support/repository.ts";
 import { until } from "./measuring.ts";
 
 export const MINT = join(ROOT, "dist/app/mint-certificate.js");
 
-const unit = readFileSync(join(ROOT, "systemd/watercooler.service"), "utf8");
-const variables = [...unit.matchAll(/^Environment="?(\w+)=(.*?)"?$/gm)];
-export const SERVICE_ENV: NodeJS.ProcessEnv = {
-  ...process.env,
-  ...Object.fromEntries(variables.map(([, name, value]) => [name, value])),
-  // The benchmark must not scan the network of the computer that runs it.
-  WATERCOOLER_INSTALLED: "no",
-};
+export const SERVICE_ENV: NodeJS.ProcessEnv = { ...process.env, ...RUNTIME_ENV };
 
 export class Pi extends NodeProcess {
   /** More options for Node.js at the next start. */

@@ -9,7 +9,6 @@ import { type Host, ip, Lan, lanMissing } from "#test/support/lan";
 import { freeze, median, nowMs, processorMs, sum, until } from "../measuring.ts";
 import { progress, reportColumn, rounded } from "../report.ts";
 import type { Options } from "../sections.ts";
-import { SERVICE_ENV } from "../service.ts";
 
 /** One in this many nodes keeps its power, so 80 % fail. */
 const SURVIVOR_STEP = 5;
@@ -32,7 +31,6 @@ export async function measure(options: Options): Promise<void> {
   const lan = new Lan(Array.from({ length: options.nodes }), { neighbours: {} });
   for (const host of lan.hosts) {
     host.program = options.program ?? host.program;
-    host.env = SERVICE_ENV;
     // libp2p's mDNS sends on the default route. This one doesn't lead beyond the switch.
     ip("-n", host.name, "route", "add", "default", "dev", "eth0");
   }

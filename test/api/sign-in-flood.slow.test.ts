@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import test from "node:test";
 import type { ActuatorDocument } from "#office/control/schemas";
-import { SERVICE_ENV } from "../../bench/service.ts";
 import { OLIVIA } from "../support/administrator.ts";
 import type { NodeProcess } from "../support/node-process.ts";
 import { RealOffice } from "../support/real-office.ts";
@@ -31,13 +30,7 @@ function memoryOf({ pid }: NodeProcess) {
 
 test("a flood of sign-in attempts takes little memory, and a lamp still switches", async (context) => {
   const office = RealOffice.empty(context);
-  // The memory budget applies to the installed service, so use the memory settings for Node.js and
-  // glibc from its systemd unit.
-  const variables = Object.entries(SERVICE_ENV).filter(([name]) =>
-    /^(MALLOC_|NODE_OPT)/.test(name),
-  );
-  const prefix = ["env", ...variables.map(([name, value]) => `${name}=${value}`)];
-  const [node] = await office.add({ name: "lab", prefix, more: { actuators: [LAMP] } });
+  const [node] = await office.add({ name: "lab", more: { actuators: [LAMP] } });
   await node.up();
 
   const signIn = async (address: string, account: object) => {

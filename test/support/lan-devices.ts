@@ -1,5 +1,5 @@
-import { execFileSync, spawnSync } from "node:child_process";
-import { type Host, ip, PREFIX, SWITCH } from "./lan.ts";
+import { spawnSync } from "node:child_process";
+import { CURL_LIMITS, type Host, ip, PREFIX, SWITCH } from "./lan.ts";
 
 /** Connects a Pi to another segment, with a second interface, `seg0`. */
 export function plugIntoSegment(host: Host, segment: string, addresses: readonly string[]): void {
@@ -10,12 +10,6 @@ export function plugIntoSegment(host: Host, segment: string, addresses: readonly
   }
   ip("-n", host.name, "link", "set", "seg0", "up");
   ip("-n", SWITCH, "link", "set", `seg${host.number}`, "master", segment, "up");
-  for (const family of ["ipv4", "ipv6"]) {
-    // The kernel trusts its neighbour table for half a minute by default. Here, for seconds.
-    const of = `net.${family}.neigh.seg0`;
-    const times = [`${of}.base_reachable_time_ms=1000`, `${of}.delay_first_probe_time=1`];
-    execFileSync("ip", ["netns", "exec", host.name, "sysctl", "-qw", ...times]);
-  }
 }
 
 /** Creates a segment of the LAN, with its own switch. */
@@ -61,7 +55,7 @@ export class Device {
     const json = body === undefined ? [] : ["content-type: application/json"];
     const args = [...json, ...headers].flatMap((header) => ["-H", header]);
     const data = body === undefined ? [] : ["-d", JSON.stringify(body)];
-    const command = ["curl", "-s", "-m", "5", "-w", "\n%{http_code}", "-X", method];
+    const command = ["curl", "-s", ...CURL_LIMITS, "-w", "\n%{http_code}", "-X", method];
     const all = ["netns", "exec", this.space, ...command, ...args, ...data, url];
     const { stdout } = spawnSync("ip", all, { encoding: "utf8" });
     const [text = "", status = ""] = stdout.split(/\n(?=\d+$)/);

@@ -9,6 +9,7 @@ import { PACKAGE_HINTS, PROGRAM } from "./cli-harness.ts";
 import { type DeviceLists, devicesOf } from "./devices.ts";
 import { RealOffice } from "./real-office.ts";
 import { WITH_TSX } from "./repository.ts";
+import { RUNTIME_ENV } from "./service-unit.ts";
 import { until } from "./until.ts";
 
 /** Separates the namespaces of simultaneous runs. */
@@ -18,7 +19,7 @@ export const SWITCH = `${PREFIX}lan`;
 /** The time limit for a command on a busy machine. `join` has a shorter one. */
 const CLI_MS_MAX = 60_000;
 /** The kernel accepts a connection at once, but on a busy machine the answer takes long. */
-const CURL_LIMITS = ["--connect-timeout", "3", "--max-time", "20"];
+export const CURL_LIMITS = ["--connect-timeout", "3", "--max-time", "20"];
 
 export const ip = (...args: string[]) =>
   execFileSync("ip", args, { stdio: ["ignore", "pipe", "ignore"] });
@@ -83,6 +84,8 @@ export class Host {
   membership: "enrolled" | "own" = "enrolled";
   /** The program that runs as the node. */
   program = PROGRAM;
+  /** A command that starts the node in its own way, without `program` and `configPath`. */
+  command: readonly string[] | undefined;
   /** More environment variables of its process. */
   env: Readonly<NodeJS.ProcessEnv> = {};
 
@@ -154,25 +157,28 @@ export class Host {
 
   /** Starts the node. `options` are further options of `watercooler up`. */
   start(...options: readonly string[]): void {
-    const args = [
-      "netns",
-      "exec",
-      this.name,
+    const command = this.command ?? [
       process.execPath,
       ...(this.program.endsWith(".ts") ? [WITH_TSX] : []),
       this.program,
       "up",
       "--config",
       this.configPath,
-      ...options,
     ];
+    const args = ["netns", "exec", this.name, ...command, ...options];
     if (this.membership === "enrolled") {
       this.office.admit(join(this.folder, `data-${this.number}`), [
         `pi-${this.number}`,
         `room-${this.number}`,
       ]);
     }
-    const env = { ...process.env, ...PACKAGE_HINTS, ...this.env, ...fakeTime(this.wallClock) };
+    const env = {
+      ...process.env,
+      ...RUNTIME_ENV,
+      ...PACKAGE_HINTS,
+      ...this.env,
+      ...fakeTime(this.wallClock),
+    };
     this.process = spawn("ip", args, { stdio: ["ignore", "ignore", "pipe"], env });
     this.process.stderr?.on("data", (chunk) => {
       this.log += chunk;

@@ -11,6 +11,7 @@ import { HttpError, type Method, requestChanges } from "./change-requests.ts";
 import { type Ended, PACKAGE_HINTS, PROGRAM, run } from "./cli-harness.ts";
 import { type DeviceLists, devicesOf } from "./devices.ts";
 import { LOOPBACK_INTERFACE } from "./loopback.ts";
+import { RUNTIME_ENV } from "./service-unit.ts";
 import { until } from "./until.ts";
 
 /** The time limit for an answer on a busy machine. */
@@ -151,7 +152,12 @@ export class NodeProcess {
     const [command = "", ...args] = [...prefix, process.execPath, PROGRAM, "up"];
     this.watch(
       spawn(command, [...args, "--config", config], {
-        env: { ...process.env, ...PACKAGE_HINTS, WATERCOOLER_EMULATED_BOARD: this.boardFile },
+        env: {
+          ...process.env,
+          ...RUNTIME_ENV,
+          ...PACKAGE_HINTS,
+          WATERCOOLER_EMULATED_BOARD: this.boardFile,
+        },
         stdio: ["ignore", "ignore", "pipe"],
       }),
     );

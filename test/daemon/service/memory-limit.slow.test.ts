@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { readFileSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
 import type { AlertDocument } from "#office/alerts/schemas";
@@ -7,10 +7,9 @@ import { ServedPlug } from "../../support/fakes/plug-network.ts";
 import { FakePlug } from "../../support/fakes/plugs.ts";
 import { sentencesOf } from "../../support/problems.ts";
 import { RealOffice } from "../../support/real-office.ts";
-import { inRepository } from "../../support/repository.ts";
+import { RUNTIME_ENV } from "../../support/service-unit.ts";
 import { until } from "../../support/until.ts";
 
-const UNIT = inRepository("systemd/watercooler.service");
 const FAULTS = new URL("./service-fault.mjs", import.meta.url);
 const WAIT_MS_MAX = 60_000;
 
@@ -22,12 +21,12 @@ test("a node that leaks memory switches its heater off, stops, and says why afte
 
   const office = RealOffice.empty(context);
   const faultFile = join(office.folder, "fault");
-  const [, options] = /^Environment="(NODE_OPTIONS=.*)"$/m.exec(readFileSync(UNIT, "utf8")) ?? [];
+  const options = `NODE_OPTIONS=${RUNTIME_ENV.NODE_OPTIONS} --import=${FAULTS}`;
   const withoutCoreDump = ["sh", "-c", 'ulimit -c 0; exec "$@"', "sh"];
   const [pi] = await office.add({
     name: "lab-pi",
     more: { actuators: [{ ...heater, min_off_time: "0s" }] },
-    prefix: [...withoutCoreDump, "env", `${options} --import=${FAULTS}`, `FAULT_FILE=${faultFile}`],
+    prefix: [...withoutCoreDump, "env", options, `FAULT_FILE=${faultFile}`],
   });
 
   const crashWith = async (fault: string) => {

@@ -6,6 +6,7 @@ import { createInterface } from "node:readline";
 import type { TestContext } from "node:test";
 import { fileURLToPath } from "node:url";
 import { folder, PROGRAM } from "../../support/cli-harness.ts";
+import { RUNTIME_ENV } from "../../support/service-unit.ts";
 import { until } from "../../support/until.ts";
 
 /**
@@ -40,7 +41,6 @@ export class ServedNode {
     watchdogMs: number,
   ) {
     const fault = fileURLToPath(new URL("./service-fault.mjs", import.meta.url));
-    const { NODE_OPTIONS = "" } = process.env;
     const journal = openSync(this.logFile, "w");
     const { dev, ino } = fstatSync(journal);
     this.child = spawn(process.execPath, [PROGRAM, "up", "--config", config], {
@@ -49,11 +49,12 @@ export class ServedNode {
       detached: true,
       env: {
         ...process.env,
+        ...RUNTIME_ENV,
         JOURNAL_STREAM: `${dev}:${ino}`,
         NOTIFY_SOCKET: socket,
         WATCHDOG_USEC: String(watchdogMs * 1_000),
         FAULT_FILE: faultFile,
-        NODE_OPTIONS: `${NODE_OPTIONS} --import=${fault}`,
+        NODE_OPTIONS: `${RUNTIME_ENV.NODE_OPTIONS} --import=${fault}`,
       },
     });
     closeSync(journal);

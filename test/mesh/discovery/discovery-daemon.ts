@@ -4,6 +4,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { PROGRAM } from "../../support/cli-harness.ts";
 import { RealOffice } from "../../support/real-office.ts";
+import { RUNTIME_ENV } from "../../support/service-unit.ts";
 import { type Lan, until } from "./discovery-lan.ts";
 
 /** The fields of `GET /v1/mesh` that the tests use. */
@@ -51,7 +52,8 @@ export class Daemon {
   ) {
     const words = [process.execPath, PROGRAM, "up", "--config", configPath];
     const stdio: ["ignore", "ignore", "pipe"] = ["ignore", "ignore", "pipe"];
-    this.child = spawn("ip", ["netns", "exec", space, ...words], { stdio });
+    const env = { ...process.env, ...RUNTIME_ENV };
+    this.child = spawn("ip", ["netns", "exec", space, ...words], { stdio, env });
     this.child.stderr?.on("data", (chunk) => {
       this.log += chunk;
     });

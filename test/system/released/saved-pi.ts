@@ -1,6 +1,7 @@
 import type { Millis } from "#base/time/time";
 import { freePorts, NodeProcess } from "../../support/node-process.ts";
 import { inRepository } from "../../support/repository.ts";
+import { RUNTIME_ENV } from "../../support/service-unit.ts";
 
 /** The folder with one data folder for each release. */
 export const RELEASES = inRepository("test/system/released/fixtures");
@@ -14,6 +15,9 @@ export const HOUR_START_MS = Date.parse("2026-12-29T04:00:00Z");
 export async function savedPi(data: string, wallMs: Millis): Promise<NodeProcess> {
   const [meshPort = 0] = await freePorts(1);
   const clock = `const{now}=Date;Date.now=()=>now()+${wallMs - Date.now()}`;
-  const prefix = ["env", `NODE_OPTIONS=--import=data:text/javascript,${clock}`];
+  const prefix = [
+    "env",
+    `NODE_OPTIONS=${RUNTIME_ENV.NODE_OPTIONS} --import=data:text/javascript,${clock}`,
+  ];
   return new NodeProcess({ name: "lab-pi", data, meshPort, peerPorts: [], sensors: [], prefix });
 }
