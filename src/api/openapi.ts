@@ -124,7 +124,7 @@ function convertTogether(documents: Schemas, usedSchemas: readonly v.GenericSche
   const { wrapper: used, ...definitions } = toJsonSchemaDefs({ ...documents, wrapper }, CONFIG);
 
   const convert: Convert = (schema) => used.anyOf?.[usedSchemas.indexOf(schema)] as JsonSchema;
-  return { definitions, convert };
+  return { definitions: definitions as Record<string, JsonSchema>, convert };
 }
 
 /**
