@@ -14,6 +14,13 @@ if (!fs.existsSync(__dirname + "/../dist/app/main.js")) {
   process.exit(1);
 }
 
+// The SQLite that scripts/setup.mjs links for a newer Node.js would crash this one without a message.
+var needsNewerNode = fs.existsSync(__dirname + "/../dist/node_modules/better-sqlite3");
+if (needsNewerNode && Number(process.versions.napi) < 10) {
+  console.error('watercooler: The program was built with a newer Node.js. Run "npm run build" again.');
+  process.exit(1);
+}
+
 // The cache is code, so root never takes it from the folder of the service's user. Only a clone has
 // dist/cache, and a user who can write there can change the program too.
 var isRoot = process.geteuid && process.geteuid() === 0;
