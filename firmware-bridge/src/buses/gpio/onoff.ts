@@ -22,6 +22,12 @@ import {
 
 const SYSFS_GPIO = "/sys/class/gpio";
 
+/** The folder with the GPIO files, and the package that uses them. Tests pass their own. */
+const LINUX_SYSFS = {
+  root: SYSFS_GPIO,
+  load: (): Promise<{ Gpio: typeof Gpio }> => nativeModule("onoff", () => import("onoff")),
+};
+
 interface SysfsChip extends GpioChip {
   readonly base: number;
   readonly count: number;
@@ -80,10 +86,14 @@ export async function diagnoseSysfs(): Promise<DiagnosisCode | undefined> {
 }
 
 /** Opens an input line. */
-export async function openOnoffLine(request: LineRequest, events: LineEvents): Promise<GpioLine> {
+export async function openOnoffLine(
+  request: LineRequest,
+  events: LineEvents,
+  sysfs = LINUX_SYSFS,
+): Promise<GpioLine> {
   try {
-    const number = await sysfsNumber(request);
-    const { Gpio } = await nativeModule("onoff", () => import("onoff"));
+    const number = await sysfsNumber(request, sysfs.root);
+    const { Gpio } = await sysfs.load();
     const line = new Gpio(number, "in", "both");
 
     return watchInput(line, request, events);
@@ -146,7 +156,10 @@ const GUARD_SCRIPT = 'read -r _; echo "$1" > "$2"';
 const openedOutputs = new Map<number, Gpio>();
 
 /** Opens an output line at its safe level. */
-export async function openOnoffOutput(request: OutputLineRequest): Promise<OutputLine> {
+export async function openOnoffOutput(
+  request: OutputLineRequest,
+  sysfs = LINUX_SYSFS,
+): Promise<OutputLine> {
   const { pin, safe } = request;
   const toDiagnosisError = (error: unknown) => {
     const { code = "", message } = error as NodeJS.ErrnoException;
@@ -154,8 +167,8 @@ export async function openOnoffOutput(request: OutputLineRequest): Promise<Outpu
     return new DiagnosisError(lineError(request, detail, EXPORT));
   };
 
-  const { Gpio } = await nativeModule("onoff", () => import("onoff"));
-  const number = await sysfsNumber(request).catch((error) => {
+  const { Gpio } = await sysfs.load();
+  const number = await sysfsNumber(request, sysfs.root).catch((error) => {
     throw error.message === "EINVAL" ? toDiagnosisError(error) : error;
   });
 
@@ -170,7 +183,7 @@ export async function openOnoffOutput(request: OutputLineRequest): Promise<Outpu
   }
   openedOutputs.set(number, line);
 
-  const guard = startGuard(GUARD_SCRIPT, [safe, `${SYSFS_GPIO}/gpio${number}/value`]);
+  const guard = startGuard(GUARD_SCRIPT, [safe, `${sysfs.root}/gpio${number}/value`]);
   return {
     set: async (level) => {
       try {
