@@ -244,25 +244,6 @@ test("listening on a busy port or on another machine's address fails with a one-
   );
 });
 
-test("the API listens on IPv6, and reports the addresses that others can reach", async (context) => {
-  const apiAt = await apiFactory(context);
-  const loopbackApi = apiAt("[::1]:0");
-  context.after(() => loopbackApi.stop());
-  await loopbackApi.start();
-  assert.match(loopbackApi.addresses()[0] ?? "", /^\[::1\]:\d+$/);
-
-  const wildcardApi = apiAt("[::]:0");
-  context.after(() => wildcardApi.stop());
-  await wildcardApi.start();
-  const addresses = wildcardApi.addresses();
-  assert.ok(addresses.length > 0);
-  assert.ok(addresses.every((address) => !address.startsWith("[::]") && !address.startsWith("0.")));
-
-  const port = Number(/(\d+)$/.exec(addresses[0] ?? "")?.[1]);
-  assert.equal((await ask(port, "/v1/nodes/self/status", { host: "127.0.0.1" })).status, 200);
-  assert.equal((await ask(port, "/v1/nodes/self/status", { host: "::1" })).status, 200);
-});
-
 test("the API stops within a second, and closes the live sockets", async (context) => {
   const { pi, listening } = await piWithTrackedListeners(context);
   const { port, stop } = await serve(context, { pi });

@@ -151,3 +151,23 @@ test("the wait before a GRAFT is longer if the tree is slow", () => {
   plumtree.onIhave(ONE, [later], lateMs);
   assert.equal(plumtree.wakeAtMs(), lateMs + 2 * lateMs);
 });
+
+test("a missing entry is requested from each announcer in turn, which joins the tree", () => {
+  const plumtree = tree([ONE, OTHER]);
+  const wake = () => plumtree.wake(plumtree.wakeAtMs());
+  const message = { type: "graft", wanted: [ANNOUNCEMENT] };
+  plumtree.onPrune(ONE, 0);
+  for (const peer of [ONE, OTHER]) plumtree.onIhave(peer, [ANNOUNCEMENT], 0);
+
+  assert.deepEqual(wake(), [{ type: "send", to: ONE, message }]);
+  assert.ok(plumtree.eager.has(ONE));
+  assert.deepEqual(wake(), [{ type: "send", to: OTHER, message }]);
+  assert.deepEqual([wake(), plumtree.wakeAtMs()], [[], Infinity]);
+});
+
+test("a lazy connection that brings a new entry becomes eager", () => {
+  const plumtree = tree([ONE, OTHER]);
+  plumtree.onPrune(ONE, 0);
+  plumtree.onNews(ONE);
+  assert.ok(plumtree.eager.has(ONE));
+});

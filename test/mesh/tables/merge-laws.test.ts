@@ -79,6 +79,56 @@ test("each edit is in effect or shown as lost, unless a later edit has replaced 
   fc.assert(law, RUNS);
 });
 
+test("the later of two concurrent edits of a field wins, whichever Pi made it", () => {
+  for (const [early, late] of [
+    [0, 1],
+    [1, 0],
+  ] as const) {
+    const sites = createSites({ name: "Old" });
+    // More edits give a higher version, which must not count for more than the time.
+    edit(sites[early], 1, "name", "Draft");
+    edit(sites[early], 2, "name", "Earlier");
+    edit(sites[late], 3, "name", "Later");
+    meet(sites, 4);
+
+    assert.deepEqual(outcomeOn(sites[2]), { row: { name: "Later" }, lost: ["Earlier"] });
+  }
+});
+
+test("the later of two concurrent creations wins as a whole", () => {
+  const sites = [new Site(1, "a"), new Site(2, "b")] as const;
+  edit(sites[0], 1, "name", "Earlier");
+  edit(sites[0], 3, "room", "lab");
+  edit(sites[1], 2, "name", "Later");
+  meet(sites, 4);
+
+  const lost = [{ name: "Earlier", room: "lab" }];
+  assert.deepEqual(outcomeOn(sites[0]), { row: { name: "Later" }, lost });
+});
+
+test("deleting a row wins over a later concurrent edit or creation", () => {
+  const sites = createSites({ name: "Old" });
+  const newcomer = new Site(4, "d");
+  table.set(sites[0].at(1), KEY, undefined);
+  edit(sites[1], 2, "name", "Edited");
+  edit(newcomer, 3, "name", "Created");
+  meet([...sites, newcomer], 4);
+
+  assert.deepEqual(
+    sites.map((site) => outcomeOn(site).row),
+    [undefined, undefined, undefined],
+  );
+});
+
+test("concurrent edits that set the same value are no conflict", () => {
+  const [first, second] = createSites();
+  edit(first, 1, "name", "Same");
+  edit(second, 2, "name", "Same");
+  meet([first, second], 3);
+
+  assert.deepEqual(outcomeOn(first), { row: { name: "Same" }, lost: [] });
+});
+
 test("removing a field wins over a later concurrent change to it", () => {
   const [first, second] = createSites({ name: "A", floor: "1" });
   edit(first, 1, "floor", undefined);

@@ -175,3 +175,27 @@ test("a host is not gone if another Pi saw it later", () => {
   const site = afterReports({ state: "gone" }, { state: "unchecked", version: 2 });
   assert.equal(mapOf(site)[0]?.state, "unknown");
 });
+
+test("a host has the addresses of all Pis that see it, with the newest IPv4 address first", () => {
+  const site = afterReports(
+    { ips: ["10.0.0.5", "fd00::5"], shared: 1 },
+    { ips: ["fe80::5", "fd00::5", "10.0.0.6"], version: 2 },
+  );
+  const { ips, isShared, seenBy } = mapOf(site)[0] ?? assert.fail();
+  assert.deepEqual(ips, ["10.0.0.6", "10.0.0.5", "fd00::5", "fe80::5"]);
+  assert.deepEqual([isShared, seenBy.length], [true, 2]);
+});
+
+test("a host that is here keeps its address, unless a scanner sees only another host there", () => {
+  const addressCounts = (role: SubnetRecord["role"], laterState: HostRecord["state"]) => {
+    const site = new Site(1, "a");
+    const host = { ips: ["10.0.0.5"], version: 1, sinceWallMs: 0, seenWallMs: 0 };
+    const later = { mac: "02:00:00:00:00:02", subnet: "10.0.0.0/22" };
+    setRole(site, role);
+    hostTable.set(site.at(0), { mac: MAC, subnet: SUBNET }, { ...host, state: "here" });
+    hostTable.set(site.at(1), later, { ...host, state: laterState });
+    return mapOf(site).map(({ ips }) => ips.length);
+  };
+  assert.deepEqual(addressCounts("off", "gone"), [1, 0]);
+  assert.deepEqual(addressCounts("scanning", "here"), [1, 0]);
+});
