@@ -38,7 +38,7 @@ async function startOffice(context: TestContext, pis: number, sources: readonly 
   const board = new MemoryDevice();
   let isWet = false;
 
-  // The protocol of ESPHome needs real sockets, and is covered by `wifi/esphome.slow.test.ts`.
+  // The protocol of ESPHome needs real sockets, and is covered by `wifi/esphome.test.ts`.
   const { serial, esphome }: Record<"serial" | "esphome", Platform> = SENSOR_PLATFORMS;
   const { create } = serial;
   const createSerial: Platform["create"] = (config, deps) =>
