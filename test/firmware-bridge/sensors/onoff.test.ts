@@ -5,11 +5,13 @@ import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test, { type TestContext } from "node:test";
-import type { Direction, Edge, Gpio, ValueCallback } from "onoff";
+import type { Gpio } from "onoff";
 import { diagnose } from "#base/problems/diagnoses";
 import { openOnoffLine, openOnoffOutput } from "#firmware-bridge/buses/gpio/onoff";
 import type { LineLevel } from "#firmware-bridge/buses/gpio/port";
 import { folder } from "../../support/cli-harness.ts";
+
+type ValueCallback = Parameters<Gpio["watch"]>[0];
 
 const CHIP = { base: 512, label: "pinctrl-bcm2711", ngpio: 58 };
 
@@ -30,8 +32,8 @@ function fakeSysfs(context: TestContext) {
 
     constructor(
       number: number,
-      direction: Direction,
-      private readonly edge: Edge = "none",
+      direction: string,
+      private readonly edge = "none",
     ) {
       mkdirSync(join(root, `gpio${number}`));
       this.file = join(root, `gpio${number}`, "value");
@@ -47,7 +49,7 @@ function fakeSysfs(context: TestContext) {
       if (this.edge === "both" || this.edge === edge) this.notify(null, level);
     }
 
-    setDirection(direction: Direction): void {
+    setDirection(direction: string): void {
       if (direction !== "in") this.writeSync(direction === "high" ? 1 : 0);
     }
 
