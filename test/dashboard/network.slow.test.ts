@@ -132,6 +132,34 @@ test("the note about a partly scanned subnet is visible without expanding anythi
   await page.getByText("The subnet is too large to scan completely").waitFor();
 });
 
+test("the first scan shows its progress, and the number of hosts doesn't look final", {
+  skip,
+}, async (context) => {
+  const { port, pi, refresh } = await serveKitchen(context);
+  const scanned: SubnetDocument = {
+    subnet: "10.0.0.0/24",
+    state: "scanned",
+    partly: false,
+    nodes: ["did:key:hall"],
+    node_names: ["hall-pi"],
+    scanned_by: "did:key:hall",
+    scanned_by_name: "hall-pi",
+  };
+  let subnet: SubnetDocument = { ...scanned, state: "first-scan", progress: 0.375 };
+  context.mock.method(pi.use(networkFeature), "subnets", () => [subnet]);
+  context.mock.method(pi.use(networkFeature), "list", () => KNOWN);
+
+  const { page } = await openPage(browser, context, port);
+  await page.goto(`http://127.0.0.1:${port}/#/network`);
+  await page.getByRole("progressbar", { name: "37% scanned" }).waitFor();
+  await page.getByText("4 hosts so far").waitFor();
+
+  subnet = scanned;
+  refresh("subnets");
+  await page.getByRole("progressbar").waitFor({ state: "detached" });
+  await page.getByText("4 hosts so far").waitFor({ state: "detached" });
+});
+
 test("an administrator names and watches a host, and assigns other hosts to people", {
   skip,
 }, async (context) => {

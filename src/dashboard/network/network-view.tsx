@@ -4,6 +4,7 @@
 import "./network.css";
 import { useMemo, useState } from "preact/hooks";
 import type { HostDocument } from "#office/network/schemas";
+import { awaitsScan } from "#office/network/shared/first-scan";
 import { isUnknownHost } from "#office/network/shared/unknown-host";
 import { useQuery } from "../browser/address.ts";
 import { HOST_FILTERS, type HostFilter } from "../browser/route.ts";
@@ -38,6 +39,8 @@ export function NetworkView({ office }: { readonly office: LiveOffice }) {
   const isSearching = useQuery().has("q");
   const [opened, setOpened] = useState<{ readonly mac: string; readonly action: HostAction }>();
   const hosts = useMemo(() => sortedHosts(office.network.values()), [office.network]);
+  const subnets = [...office.subnets.values()];
+  const countText = subnets.some(awaitsScan) ? "hostCountSoFar" : "hostCount";
   const openedHost = opened && office.network.get(opened.mac);
 
   const menu: Column<HostDocument> = {
@@ -59,11 +62,11 @@ export function NetworkView({ office }: { readonly office: LiveOffice }) {
       <PageTitle
         id="network-title"
         title={tCommon("tabs.network")}
-        summary={hosts.length > 0 && t("hostCount", { count: hosts.length })}
+        summary={hosts.length > 0 && t(countText, { count: hosts.length })}
       />
       {isAdministrator && <NameRequests office={office} />}
       <div class="network-sources">
-        <Subnets subnets={[...office.subnets.values()]} />
+        <Subnets subnets={subnets} />
         <Reporters reporters={[...office.reporters.values()]} />
       </div>
       <DataTable

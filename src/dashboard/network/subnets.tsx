@@ -36,12 +36,26 @@ export function Subnets({ subnets }: { subnets: readonly SubnetDocument[] }) {
               })}
               {subnet.partly && isCovered(subnet) && ` ${t("partly")}`}
             </span>
+            {subnet.state === "first-scan" && <FirstScanProgress progress={subnet.progress} />}
           </li>
         ))}
       </ul>
       <p class="note">{t("whoIsVisitor")}</p>
       <p class="note">{t("otherSubnets")}</p>
     </details>
+  );
+}
+
+/** Shows nothing for a large subnet, whose progress isn't known. */
+function FirstScanProgress({ progress }: { progress: SubnetDocument["progress"] }) {
+  const t = useTexts("network");
+  if (progress === undefined) return null;
+
+  return (
+    <label class="scan-progress">
+      <progress value={progress} />
+      {t("scanProgress", { percent: Math.floor(progress * 100) })}
+    </label>
   );
 }
 

@@ -52,6 +52,17 @@ const UNSCANNED_STATES = [
   ["unreadable", "unreadable"],
 ] as const;
 
+function isInFirstScan({ role, subnet, sweptUpTo }: SubnetMember): boolean {
+  return role === "scanning" && sweptUpTo < addressCount(subnet);
+}
+
+function describeProgress(scanner: SubnetMember): Pick<SubnetDocument, "state" | "progress"> {
+  if (!isInFirstScan(scanner)) return { state: "scanned" };
+  // The sweep of a large subnet skips most addresses, so its position doesn't tell how much is left.
+  if (!isSweptWhole(scanner.subnet)) return { state: "first-scan" };
+  return { state: "first-scan", progress: scanner.sweptUpTo / addressCount(scanner.subnet) };
+}
+
 /** A snapshot of the subnets that the Pis can see. Create a new one for each evaluation. */
 export class Coverage {
   private readonly members: ReturnType<typeof membersBySubnet>;
@@ -87,6 +98,9 @@ export class Coverage {
 
   /** Returns the reason why no Pi has reported a registered host. */
   whyUnseen(): UnknownReason {
+    const working = [...this.members.keys()].flatMap((subnet) => this.findWorkingMembers(subnet));
+    if (working.some(isInFirstScan)) return "not-checked";
+
     return this.skipsAddresses() ? "partly-scanned" : "never-seen";
   }
 
@@ -144,7 +158,7 @@ export class Coverage {
 
     return scanners.map((scanner) => ({
       ...common,
-      state: scanner.sweptUpTo < addressCount(subnet) ? "first-scan" : "scanned",
+      ...describeProgress(scanner),
       scanned_by: scanner.pi,
       scanned_by_name: nameOf(scanner),
     }));

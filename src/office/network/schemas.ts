@@ -211,6 +211,11 @@ export const subnetSchema = v.object({
       "missing or fails. `listed`: The subnet is listed in `access.networks`, so its users " +
       "have visitor access, but no Pi scans it.",
   ),
+  progress: described(
+    v.optional(v.number()),
+    "The share of the first scan that is done, from 0 to 1. It is only present in the state " +
+      "`first-scan`, and not for a subnet that is partly scanned.",
+  ),
   scanned_by: described(v.nullable(nodeId), "The Pi that scans the subnet."),
   scanned_by_name: v.nullable(v.string()),
   partly: described(

@@ -88,3 +88,12 @@ test("a host named after a room, a reading or an actuator doesn't affect other q
     assert.equal(await ask(question, { devices }), await ask(question, { devices: [] }));
   }
 });
+
+test("answers about hosts say that the first scan is still running", async () => {
+  const subnets = OFFICE.subnets.map((subnet) => ({ ...subnet, state: "first-scan" as const }));
+  const questions = ["how many devices", "who has 10.9.9.9", "unknown devices", "new devices"];
+  for (const question of questions) {
+    assert.match(await ask(question, { subnets }), en("subnetFirstScan"), question);
+    assert.doesNotMatch(await ask(question, {}), en("subnetFirstScan"), question);
+  }
+});

@@ -13,6 +13,7 @@ import {
   type SubnetDocument,
   subnetSchema,
 } from "#office/network/schemas";
+import { awaitsScan } from "#office/network/shared/first-scan";
 import type { Cli } from "../../cli.ts";
 import { forShell, localTime } from "../../format.ts";
 import { apiAction, apiCommand, type CommandFile } from "../../options.ts";
@@ -59,7 +60,7 @@ const hostsSchema = v.array(hostSchema);
 
 async function showHost(cli: Cli, wanted: string): Promise<void> {
   const found = await lookUp(cli, wanted);
-  if (found.length === 0) throw notFound(wanted);
+  if (found.length === 0) throw await notFound(cli, wanted);
 
   cli.report(found, hostsText(cli, found));
 }
@@ -90,10 +91,15 @@ function queryOf(text: string): Record<string, string> {
   return mac === undefined ? { name: text } : { mac };
 }
 
-function notFound(text: string): ExitError {
+async function notFound(cli: Cli, text: string): Promise<ExitError> {
+  const documents = await cli.api.get("/v1/subnets", v.array(subnetSchema));
+  const caveat = documents.some(awaitsScan)
+    ? " The scan hasn't finished yet, so the host may still appear."
+    : "";
+
   const what = "name" in queryOf(text) ? `is called "${text}"` : `has the address ${text}`;
   const next = 'To list all hosts and the subnets that are scanned, run "watercooler network".';
-  return new ExitError(EXIT.failed, `No known host ${what}. ${next}`);
+  return new ExitError(EXIT.failed, `No known host ${what}.${caveat} ${next}`);
 }
 
 /**
@@ -222,7 +228,7 @@ async function findSingleHost(cli: Cli, text: string): Promise<NamedHost> {
   if (host !== undefined) return host;
 
   const mac = parseMac(text);
-  if (mac === undefined) throw notFound(text);
+  if (mac === undefined) throw await notFound(cli, text);
   return { mac };
 }
 

@@ -12,6 +12,7 @@ import {
   newestFirst,
   type SubnetDocument,
 } from "../../network/schemas.ts";
+import { awaitsScan } from "../../network/shared/first-scan.ts";
 import { isUnknownHost } from "../../network/shared/unknown-host.ts";
 import type { NodeView } from "../../nodes/node-views.ts";
 import { isWithin } from "../intent.ts";
@@ -28,7 +29,7 @@ export const answerDevice: Answering<"device"> = (view, phrasing, { mac }) => {
   if (device === undefined)
     return [
       { text: phrasing.noData("deviceUnknown", { mac }) },
-      ...unreadableLines(view, phrasing),
+      ...incompleteLines(view, phrasing),
     ];
   return [deviceLine(view, phrasing, device)];
 };
@@ -78,7 +79,7 @@ export const answerDevices: Answering<"devices"> = (
         { text },
         unregisteredCountLine(view, phrasing),
         ...uncheckedCountLines(view, phrasing),
-        ...unreadableLines(view, phrasing),
+        ...incompleteLines(view, phrasing),
       ];
     }
 
@@ -102,12 +103,11 @@ export const answerDevices: Answering<"devices"> = (
   if (named.length === 0)
     return [
       { text: phrasing.noData("deviceUnnamed", { name }) },
-      ...unreadableLines(view, phrasing),
+      ...incompleteLines(view, phrasing),
     ];
-  return firstLines(
-    phrasing,
-    named.map((device) => deviceLine(view, phrasing, device)),
-  );
+
+  const lines = named.map((device) => deviceLine(view, phrasing, device));
+  return [...firstLines(phrasing, lines), ...incompleteLines(view, phrasing)];
 };
 
 /** How many recent hosts to show while the office is still learning which hosts are new. */
@@ -134,13 +134,14 @@ export const answerNewHosts: Answering<"new-hosts"> = (view, phrasing) => {
     return [
       { text: phrasing.text("devicesLearning") },
       ...hosts.slice(0, LATEST_COUNT).map(lineOf),
+      ...incompleteLines(view, phrasing),
     ];
   }
 
   const lines = hosts.filter((host) => host.new).map(lineOf);
   const sentence = lines.length === 0 ? "devicesNoneNew" : "devicesNew";
   const text = phrasing.text(sentence, { count: String(lines.length) });
-  return [{ text }, ...firstLines(phrasing, lines), ...unreadableLines(view, phrasing)];
+  return [{ text }, ...firstLines(phrasing, lines), ...incompleteLines(view, phrasing)];
 };
 
 /** Lists the unknown hosts, newest first. They are the same as in the dashboard's filter. */
@@ -155,7 +156,7 @@ export const answerUnknownHosts: Answering<"unknown-hosts"> = (view, phrasing) =
   const lines = hosts.map((host) => deviceLine(view, phrasing, host));
   const sentence = lines.length === 0 ? "devicesAllKnown" : "devicesUnknown";
   const text = phrasing.text(sentence, { count: String(lines.length) });
-  return [{ text }, ...firstLines(phrasing, lines), ...unreadableLines(view, phrasing)];
+  return [{ text }, ...firstLines(phrasing, lines), ...incompleteLines(view, phrasing)];
 };
 
 const COVERAGE: Readonly<Record<SubnetDocument["state"], SentenceName>> = {
@@ -181,11 +182,13 @@ export const answerSubnets: Answering<"subnets"> = (view, phrasing) => {
   return firstLines(phrasing, lines);
 };
 
-/** Lists the subnets that can't be read, which would otherwise appear to have no hosts. */
-function unreadableLines({ subnets }: AskView, phrasing: Phrasing): Lines {
+/** Lists the subnets whose hosts are still missing, so that an answer doesn't look complete. */
+function incompleteLines({ subnets }: AskView, phrasing: Phrasing): Lines {
   const lines = subnets
-    .filter(({ state }) => state === "unreadable")
-    .map(({ subnet }) => ({ text: phrasing.text("subnetUnreadable", { subnet }) }));
+    .filter((subnet) => awaitsScan(subnet) || subnet.state === "unreadable")
+    .map(({ subnet, state, scanned_by_name: node }) => ({
+      text: phrasing.text(COVERAGE[state], { subnet, node: node ?? "" }),
+    }));
   return firstLines(phrasing, lines);
 }
 
