@@ -7,7 +7,8 @@ import { DAY_MS, HOUR_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { Neighbour } from "#firmware-bridge/network/arp-table";
 import type { LocalNetworks, OwnAddress } from "#firmware-bridge/network/port";
 import type { NodeContext } from "#mesh/node-context";
-import { firstSeenTable, hostTable } from "#office/network/tables";
+import { addressCount } from "#office/network/scan/arp-sweep";
+import { firstSeenTable, hostTable, subnetTable } from "#office/network/tables";
 import { OfficeDay } from "./office-day.ts";
 import type { OfficePlan } from "./offices/plan.ts";
 import { OFFICES, type OfficeSize } from "./offices/sizes.ts";
@@ -39,11 +40,8 @@ function hostAt(lastByte: number, maker?: string): DemoHost {
 const ROUTER = hostAt(1, "AVM GmbH");
 export const PRINTER = hostAt(2, "Brother Industries, LTD.");
 export const SCREEN = hostAt(3, "LG Electronics");
-/**
- * These hosts are missing from the Pis' neighbour tables at first, so that the scan has something
- * to find.
- */
-const UNDISCOVERED_HOSTS = [
+/** Equipment that nobody has named yet. */
+const UNNAMED_HOSTS = [
   hostAt(4, "Ubiquiti Inc"),
   { ...hostAt(5, "Synology Incorporated"), mdnsName: "DiskStation.local" },
   hostAt(6, "Sonos, Inc."),
@@ -77,7 +75,7 @@ function plannedHosts(office: OfficePlan): readonly DemoHost[] {
 
 function allHosts({ size, piCount }: NetworkPlan): readonly DemoHost[] {
   const pis = Array.from({ length: piCount }, (_, number) => piAt(number));
-  const fixed = [ROUTER, VISITOR, PRINTER, SCREEN, NEWCOMER, ...UNDISCOVERED_HOSTS];
+  const fixed = [ROUTER, VISITOR, PRINTER, SCREEN, NEWCOMER, ...UNNAMED_HOSTS];
   return [...fixed, ...pis, ...plannedHosts(OFFICES[size])];
 }
 
@@ -97,14 +95,18 @@ export interface NetworkPlan {
   readonly recording?: RecordingDocument | undefined;
 }
 
-/** Fills a Pi's tables of hosts before its first scan, as if it had been running for weeks. */
+/** Fills a Pi's tables of hosts and subnets, as if it had been running for weeks. */
 export function rememberHosts(context: NodeContext, plan: NetworkPlan): void {
   const day = new OfficeDay(plan.startMs, OFFICES[plan.size]);
   const nowMs = Math.round(context.clock.wallMs());
   const firstSeenMs = (mac: string) =>
     plan.startMs - FIRST_SEEN_AGO_MS[mac === NEWCOMER.mac ? "newcomer" : "others"];
 
-  for (const { mac, ip, maker, mdnsName, owner } of [NEWCOMER, ...plannedHosts(day.office)]) {
+  for (const { mac, ip, maker, mdnsName, owner } of [
+    NEWCOMER,
+    ...UNNAMED_HOSTS,
+    ...plannedHosts(day.office),
+  ]) {
     const always = { sinceMs: firstSeenMs(mac), untilMs: undefined };
     const { sinceMs, untilMs } = owner === undefined ? always : day.lastStay(owner, nowMs);
     const state = untilMs === undefined ? ("here" as const) : ("gone" as const);
@@ -114,6 +116,9 @@ export function rememberHosts(context: NodeContext, plan: NetworkPlan): void {
     const row = { state, ips: [ip], version: 1, maker, foundName, ...stay };
     hostTable.set(context, { mac, subnet: SUBNET }, row);
   }
+
+  // The first scan takes minutes, and an office that has run for weeks has long finished it.
+  subnetTable.set(context, SUBNET, { role: "left", macs: [], sweptUpTo: addressCount(SUBNET) });
 
   // Only the first Pi records when hosts were first seen. The others get that by replication.
   if (plan.piNumber > 0) return;
@@ -150,9 +155,8 @@ export class DemoNetworks implements LocalNetworks {
     this.talkers = [ROUTER, VISITOR, ...pis.filter((pi) => pi.ip !== ip)];
     this.hosts = allHosts(plan);
 
-    // Most hosts are known from the start, as in an office that has run for weeks.
-    for (const host of this.hosts.filter((candidate) => !UNDISCOVERED_HOSTS.includes(candidate)))
-      this.ask(host.ip);
+    // The hosts are known from the start, as in an office that has run for weeks.
+    for (const host of this.hosts) this.ask(host.ip);
   }
 
   addresses(): readonly OwnAddress[] {

@@ -68,7 +68,7 @@ test("name lookups are rate-limited, and never leave the office network", async 
 
   const direct = lan.lookups.filter(({ server }) => server.endsWith(":5353"));
   assert.ok(
-    direct.every(({ atMs }, index) => atMs - (direct[index - 5]?.atMs ?? -Infinity) >= SECOND_MS),
+    direct.every(({ atMs }, index) => atMs - (direct[index - 2]?.atMs ?? -Infinity) >= SECOND_MS),
   );
   const servers = lan.lookups
     .filter((lookup) => !direct.includes(lookup))

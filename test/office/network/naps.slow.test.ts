@@ -5,6 +5,7 @@ import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import fc from "fast-check";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import { networkFeature } from "#office/network/feature";
 import { phoneChange } from "#office/people/changes";
 import { peopleFeature } from "#office/people/feature";
 import { macOf, personOf, ScanningOffice, showsAll } from "./scanning-office.ts";
@@ -33,6 +34,8 @@ async function nappingOffice(context: TestContext) {
   const [pi] = await office.addPis(lan, 1);
   await pi.change(phones.map(({ mac }, index) => phoneChange(mac, `Person ${index}`)));
   await office.until("all are found", () => showsAll([pi], lan), 2 * MINUTE_MS);
+  const isScanned = () => pi.use(networkFeature).subnets()[0]?.state === "scanned";
+  await office.until("the first scan is over", isScanned, 3 * MINUTE_MS);
   await office.memory.run(MINUTE_MS);
 
   for (const [index, phone] of phones.entries()) phone.answers = napping(office.nowMs, index);

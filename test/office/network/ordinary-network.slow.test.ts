@@ -15,13 +15,13 @@ import {
   SUBNET,
 } from "./ordinary-network.ts";
 
-const MAP_MS_MAX = 120_000;
+const MAP_MS_MAX = 240_000;
 const ARRIVAL_MS_MAX = 15_000;
-const NEW_ADDRESSES_PER_SECOND = 10;
+const NEW_ADDRESSES_PER_SECOND = 2;
 const LATER_BROADCASTS = { perSecond: 3, burst: 9 };
 /** The kernel sends three ARP requests for an unused address, a second apart. */
 const KERNEL = { tries: 3, triesMs: 3_000 };
-/** Probes leave in one batch a second, and a busy machine delays a batch by up to this time. */
+/** A busy machine delays a probe by up to this time. */
 const JITTER_MS = 200;
 
 const ANA_MAC = "02:00:00:00:00:01";
@@ -92,7 +92,7 @@ test("Pis find the hosts and phones of an ordinary network without flooding it",
   assertWithin(mapMs, MAP_MS_MAX);
 
   const isSwept = (pi: Host) => subnetsOf(pi)[0]?.state === "scanned";
-  await until("the first sweep is over", () => pis.every(isSwept));
+  await until("the first sweep is over", () => pis.every(isSwept), MAP_MS_MAX);
   const name = subnetsOf(plain)[0]?.scanned_by_name;
   const scanner = scanning.find(({ number }) => name === `pi-${number}`);
   assert.ok(scanner, `the scanner is ${name}`);
@@ -131,7 +131,11 @@ test("Pis find the hosts and phones of an ordinary network without flooding it",
   assert.ok(datagrams.length >= 30, "the capture has the datagrams to the hosts");
   const leaving = datagrams.filter(({ ip }) => !isInSubnet(ip, SUBNET) && !isLinkLocal(ip));
   assert.deepEqual(leaving, [], "no probe is for another network");
-  assert.ok(!groupBy(datagrams, ({ fromMac }) => fromMac).has(plain.mac()), "a plain `up` probes");
+
+  // To recognise its network, a node looks up the router again once the kernel has forgotten it.
+  const plainMac = plain.mac();
+  const byPlain = datagrams.filter(({ fromMac, ip }) => ip !== ROUTER_IP && fromMac === plainMac);
+  assert.deepEqual(byPlain, [], "a plain `up` probes no hosts");
 
   // Ignore ARP requests for the other Pis and the router, which normal traffic causes too.
   const partners = [ROUTER_IP, ...pis.map(({ address }) => address)];

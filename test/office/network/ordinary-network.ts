@@ -3,7 +3,8 @@
 import { type ChildProcess, execFileSync, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, openSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
+import { encode } from "dns-packet";
 import { Host, ip, Lan, lanMissing, SWITCH } from "../../support/lan.ts";
 import { Device } from "../../support/lan-devices.ts";
 import { until } from "../../support/until.ts";
@@ -50,6 +51,16 @@ const group = process.argv[1];
 const question = "\0\0\0\0\0\x01\0\0\0\0\0\0\x08_airplay\x04_tcp\x05local\0\0\x0c\0\x01";
 const socket = require("node:dgram").createSocket(group.includes(":") ? "udp6" : "udp4");
 socket.bind(5353, () => socket.send(question, 5353, group, (error) => process.exit(error ? 1 : 0)));`;
+
+/** Answers each mDNS query for Shellys. Arguments: the packets to send, in hexadecimal. */
+const MDNS_RESPONDER = `
+const socket = require("node:dgram").createSocket("udp4");
+socket.on("message", (message) => {
+  const isQuery = message[2] < 128;
+  if (!isQuery || !message.includes("_shelly")) return;
+  for (const hex of process.argv.slice(1)) socket.send(Buffer.from(hex, "hex"), 5353, "224.0.0.251");
+});
+socket.bind(5353, () => socket.addMembership("224.0.0.251"));`;
 
 const MDNS_GROUPS = { ipv4: "224.0.0.251", ipv6: "ff02::fb%eth0" } as const;
 const COMMAND_MS_MAX = 30_000;
@@ -141,6 +152,28 @@ export class OrdinaryNetwork {
     runIn(space, process.execPath, "-e", MDNS_CLIENT, MDNS_GROUPS[family]);
   }
 
+  /** Connects a device that announces a Shelly plug at each of these addresses. */
+  announcePlugs(addresses: readonly string[]): void {
+    const packets = addresses.map((address, index) => {
+      const name = `shellyplug-${100_000 + index}`;
+      const instance = `${name}._shelly._tcp.local`;
+      const target = `${name}.local`;
+      return encode({
+        type: "response",
+        answers: [
+          { type: "PTR", name: "_shelly._tcp.local", ttl: 120, data: instance },
+          { type: "SRV", name: instance, ttl: 120, data: { target, port: 80 } },
+          { type: "A", name: target, ttl: 120, data: address },
+        ],
+      }).toString("hex");
+    });
+
+    const device = new Device("plugs", "00:16:3e:00:00:fd");
+    device.join("br0", ["10.77.0.253/24"]);
+    device.route(ROUTER_IP);
+    this.launch(device.space, process.execPath, ["-e", MDNS_RESPONDER, ...packets]);
+  }
+
   /** The hosts that arp-scan finds from the router, and the router: sorted lines of "IP MAC". */
   scan(): readonly string[] {
     const { space, mac } = this.router;
@@ -153,10 +186,25 @@ export class OrdinaryNetwork {
   }
 
   /** Begins to record the probes that pass the switch. */
-  async capture(): Promise<void> {
+  capture(): Promise<void> {
+    return this.startTcpdump("br0", "(arp and broadcast) or udp dst port 9");
+  }
+
+  /** Begins to record all ARP requests and replies of a Pi, at its port. Use this or `capture`. */
+  capturePort(pi: Host): Promise<void> {
+    return this.startTcpdump(`wcm${pi.number}`, `arp and ether src ${pi.mac()}`);
+  }
+
+  /** The most packets that were recorded within any span of one second. */
+  peakPerSecond(): number {
+    const times = (this.outputOf("tcpdump").match(/^\d+\.\d+/gm) ?? []).map(Number);
+    const counts = times.map((from) => times.filter((at) => at >= from && at <= from + 1).length);
+    return Math.max(0, ...counts);
+  }
+
+  private async startTcpdump(port: string, filter: string): Promise<void> {
     const format = ["-l", "-n", "-e", "-tt", "--immediate-mode", "--snapshot-length=128"];
-    const filter = "(arp and broadcast) or udp dst port 9";
-    this.launch(SWITCH, "tcpdump", [...format, "--interface=br0", filter]);
+    this.launch(SWITCH, "tcpdump", [...format, `--interface=${port}`, filter]);
     await until("tcpdump listens", () => this.outputOf("tcpdump").includes("listening on"));
   }
 
@@ -183,7 +231,7 @@ export class OrdinaryNetwork {
 
   /** Output goes to a file, because a pipe fills up while the test waits for a command. */
   private launch(space: string, program: string, args: readonly string[]): void {
-    const file = openSync(join(this.lan.folder, program), "a");
+    const file = openSync(join(this.lan.folder, basename(program)), "a");
     const command = ["netns", "exec", space, program, ...args];
     this.processes.push(spawn("ip", command, { stdio: ["ignore", file, file] }));
     closeSync(file);

@@ -26,8 +26,8 @@ const broadcastsPerSecond = (lan: FakeLan, fromMs: number) =>
   lan.broadcasts.filter((atMs) => atMs >= fromMs).length / ((lan.nowMs() - fromMs) / SECOND_MS);
 
 for (const [subnet, step, count, limitMs] of [
-  ["10.0.0.0/24", 7, 3, 2 * MINUTE_MS],
-  ["10.0.0.0/22", 33, 12, 5 * MINUTE_MS],
+  ["10.0.0.0/24", 7, 3, 3 * MINUTE_MS],
+  ["10.0.0.0/22", 33, 12, 11 * MINUTE_MS],
 ] as const) {
   test(`${count} Pis find all hosts of ${subnet} within the probe budget, even after a failover`, async (context) => {
     const office = new ScanningOffice(context);
@@ -37,12 +37,11 @@ for (const [subnet, step, count, limitMs] of [
     const tookMs = await office.until("all are found", () => showsAll(pis, lan), limitMs);
     await office.memory.run(30 * SECOND_MS);
 
-    for (const { atMs } of lan.probes) {
+    for (const { atMs, by } of lan.probes) {
       const together = lan.probes.filter(
-        (probe) => probe.atMs >= atMs && probe.atMs < atMs + SECOND_MS,
+        (probe) => probe.by === by && probe.atMs >= atMs && probe.atMs < atMs + SECOND_MS,
       );
-      const asked = new Set(together.map(({ ip }) => ip));
-      assert.ok(asked.size <= 10, `${asked.size} addresses in a second`);
+      assert.ok(together.length <= 2, `${together.length} probes in a second`);
     }
 
     const fromMs = office.nowMs;
@@ -75,7 +74,7 @@ test("a phone with a new address is found quickly, despite 200 absent people and
     lan.hosts.delete(phone);
     await office.until("she is away", () => isIn() === false, 20 * MINUTE_MS);
   };
-  await office.until("all are found", () => showsAll([pi], lan), 2 * MINUTE_MS);
+  await office.until("all are found", () => showsAll([pi], lan), 5 * MINUTE_MS);
 
   // With the default `away_after`, probing 200 missing phones would take well over an hour.
   await pi.setOffice({ presence: { away_after: "2min" } });
@@ -186,7 +185,7 @@ test("1,000 unchanged hosts stay here, and cause at most 60 entries a minute", a
   await pis[0].change(
     hosts.slice(0, 50).map(({ mac }, index) => phoneChange(mac, `Person ${index}`)),
   );
-  await office.until("all are found", () => showsAll(pis, lan), 5 * MINUTE_MS);
+  await office.until("all are found", () => showsAll(pis, lan), 22 * MINUTE_MS);
   await office.memory.run(MINUTE_MS);
 
   let entries = 0;
@@ -226,7 +225,7 @@ test("only the installed service scans by default, and only in private ranges", 
   await pi.stop();
   pi.env = { WATERCOOLER_INSTALLED: "yes" };
   await pi.start();
-  await office.memory.run(2 * MINUTE_MS);
+  await office.memory.run(3 * MINUTE_MS);
   assert.deepEqual([open.probes.length, states()], [0, ["scanned", "public"]]);
 
   await pi.setOffice({ neighbours: { allow_scans: false } });

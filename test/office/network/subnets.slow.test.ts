@@ -22,7 +22,7 @@ test("a /16 is only swept in blocks with known hosts, and is listed as partly sc
   lan.add(macOf(1), "10.0.0.200");
   const [pi] = await office.addPis(lan, 1);
   const blocks = () => [...new Set(ipsProbedSince(lan, 0).map((ip) => ip.replace(/\.\d+$/, "")))];
-  await office.until("the Pi's own block is known", () => showsAll([pi], lan), 2 * MINUTE_MS);
+  await office.until("the Pi's own block is known", () => showsAll([pi], lan), 3 * MINUTE_MS);
 
   lan.add(macOf(2), "10.0.77.5");
   lan.add(macOf(3), "10.0.77.250");
@@ -63,7 +63,9 @@ test("a phone is told that its network has no Pi, and registers once it has one"
   await assert.rejects(lab.call("GET /v1/me", undefined, phone), noPi);
   await assert.rejects(lab.call("POST /v1/me/request", { person: "Rui" }, phone), noPi);
   await assert.rejects(lab.call(REGISTER_ANA, undefined, phone), { status: 403 });
-  assert.deepEqual([personOf(lab, "Rui")?.in, personOf(lab, "Rui")?.reason], [null, "never-seen"]);
+  assert.deepEqual([personOf(lab, "Rui")?.in, personOf(lab, "Rui")?.reason], [null, "not-checked"]);
+  const isNeverSeen = () => personOf(lab, "Rui")?.reason === "never-seen";
+  await office.until("the first scan has ended without him", isNeverSeen, 2 * MINUTE_MS);
 
   // Ana's phone still sends its requests to the wired Pi, which only knows the phone from the other
   // Pi's scan.
@@ -95,7 +97,7 @@ test("neither a failover nor a restart repeats the first sweep", async (context)
     const probeCount = ipsProbedSince(lan, fromMs).length;
     assert.ok(probeCount > 30 && probeCount <= 120, `${probeCount} probes in 2 minutes`);
   };
-  await office.memory.run(2 * MINUTE_MS);
+  await office.memory.run(3 * MINUTE_MS);
 
   scannerOf(lan, pis).kill();
   await assertSlowSweep();
@@ -154,7 +156,7 @@ test("the router can't be registered, and mDNS traffic from other subnets causes
   const office = new ScanningOffice(context);
   const lan = office.addLan("10.0.0.0/24");
   const [pi] = await office.addPis(lan, 1);
-  await office.memory.run(2 * MINUTE_MS);
+  await office.memory.run(3 * MINUTE_MS);
 
   const router = lan.router ?? assert.fail();
   await assert.rejects(pi.change([phoneChange(router.mac, "Bo")]), /Several hosts/);

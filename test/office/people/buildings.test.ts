@@ -24,8 +24,8 @@ async function twoBuildings(context: TestContext, networks: "apart" | "shared") 
   lisbonLan.add(macOf(21), "192.168.1.21");
   bostonLan.add(macOf(22), "192.168.1.22");
   await lisbon.change([phoneChange(macOf(21), "Ana"), phoneChange(macOf(22), "Bob")]);
-  const areIn = () => ["Ana", "Bob"].every((name) => personOf(lisbon, name)?.in);
-  await office.until("both are in", areIn, 10 * MINUTE_MS);
+  const seesBoth = (pi: MemoryPi) => ["Ana", "Bob"].every((name) => personOf(pi, name)?.in);
+  await office.until("both are in", () => [lisbon, boston].every(seesBoth), 10 * MINUTE_MS);
   return { office, lisbon, boston };
 }
 

@@ -83,7 +83,7 @@ const devices: FuzzTarget = {
       scan.choose(ownSubnets([OWN])[0], clock.monotonicMs());
       scan.read(minutes === 40 ? [phone] : [], [], clock.monotonicMs());
       scan.publish(0);
-      scan.step(clock.monotonicMs());
+      for (const sender of scan.listSenders(clock.monotonicMs())) sender.send();
       clock.advance(HOUR_MS / 6);
     }
   },

@@ -33,7 +33,8 @@ export const commands = {
       )
       .option(
         "--scan",
-        "scan this computer's subnets for hosts (only use this on your own network)",
+        "scan this computer's subnets for hosts, with up to 200 ARP packets per second (only use " +
+          "this on your own network, because a managed switch may disable your port)",
       )
       .option(
         "--trust-network",

@@ -36,7 +36,7 @@ const DIRECT_MS = 5 * SECOND_MS + BROADCAST_MS;
  * - `main` can use the whole rate.
  * - `guess` can use a third of it.
  * - `spare` shares that third, but always leaves enough for two guesses.
- * - `free` isn't charged. It is for probes with their own limit, such as the first sweep.
+ * - `free` isn't charged. Only `ArpPace` limits these probes, such as those of the first sweep.
  */
 export type ProbeBudget = "free" | "main" | "guess" | "spare";
 

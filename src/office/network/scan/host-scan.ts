@@ -20,11 +20,14 @@ import { unreachedMs } from "../../nodes/contact.ts";
 import { officeWallMs } from "../../nodes/office-clock.ts";
 import { registeredMacs } from "../reports.ts";
 import { hostTable, subnetTable } from "../tables.ts";
+import { ArpPace } from "./arp-pace.ts";
 import type { KnownHost } from "./known-host.ts";
 import { HOSTS_MAX } from "./known-hosts.ts";
 import { ownSubnets, subnetOfNeighbour } from "./own-subnets.ts";
-import { type ScanRules, STEP_MS, SubnetScan } from "./subnet-scan.ts";
+import { type ScanRules, SubnetScan } from "./subnet-scan.ts";
 
+/** How often a scanner checks whether it has something to send. */
+const STEP_MS = SECOND_MS;
 /** How often a Pi that may scan checks whether it should be the scanner. */
 const CHOOSE_MS = 5 * SECOND_MS;
 /**
@@ -50,6 +53,7 @@ const CLOCK_SLACK_MS = 10 * MINUTE_MS;
 export type ScanSettings = Pick<ScanRules, "awayAfterMs" | "keepMs" | "record" | "scan">;
 
 export class HostScan implements Service {
+  readonly pace: ArpPace;
   private readonly subnets = new Map<string, SubnetScan>();
   private readonly rules: ScanRules;
   /** The hosts whose manufacturer has already been looked up. */
@@ -69,6 +73,8 @@ export class HostScan implements Service {
     networks: LocalNetworks,
     settings: () => ScanSettings,
   ) {
+    this.pace = new ArpPace(context);
+
     // The rules use getters, so that each subnet always sees the current settings.
     const scan = this;
     this.rules = {
@@ -201,7 +207,8 @@ export class HostScan implements Service {
 
     // Check this Pi's addresses on every step, so that it never probes from one that it has lost.
     this.updateSubnets(isChoiceDue ? "choose" : "only if changed", nowMs);
-    for (const subnet of this.listScans()) subnet.step(nowMs);
+    const senders = this.listScans().flatMap((subnet) => subnet.listSenders(nowMs));
+    this.pace.giveTurn(senders);
 
     const { updateIntervalMs } = config.neighbours;
     const readPauses = this.listScans().map(({ awaitedAnswers }) => READ_MS[awaitedAnswers]);
@@ -215,7 +222,10 @@ export class HostScan implements Service {
       if (isScanner || awaitedAnswers === "soon") return STEP_MS;
       return isAble ? CHOOSE_MS : Infinity;
     });
-    this.schedule(Math.min(updateIntervalMs, ...stepPauses));
+    // After a turn, more may be waiting to be sent.
+    const { nextTurnMs } = this.pace;
+    const turnPauseMs = nextTurnMs > nowMs ? Math.ceil(nextTurnMs - nowMs) : Infinity;
+    this.schedule(Math.min(updateIntervalMs, turnPauseMs, ...stepPauses));
   }
 
   /**

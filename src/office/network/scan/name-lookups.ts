@@ -12,8 +12,6 @@ import type { KnownHost } from "./known-host.ts";
 import type { KnownHosts } from "./known-hosts.ts";
 import { isPrivate, type OwnSubnet, sourceFor } from "./own-subnets.ts";
 
-/** At this rate, all hosts of a full /24 are looked up within a minute. */
-const HOSTS_PER_SECOND = 5;
 /** A host that has just started may not answer yet. The pause doubles with each attempt. */
 const FIRST_PAUSE_MS = 30 * SECOND_MS;
 /** How often a known name is looked up again. This limits how often a host can change it. */
@@ -32,7 +30,6 @@ export class NameLookups {
    */
   private neighbours: readonly Neighbour[] = [];
   private routerIp: string | undefined;
-  private steppedMs: Millis = -Infinity;
 
   constructor(
     private readonly hosts: KnownHosts,
@@ -49,13 +46,10 @@ export class NameLookups {
   }
 
   /**
-   * Starts the lookups that are due, beginning with new hosts. Only the Pi that scans the subnet
-   * calls this.
+   * Starts one lookup, and returns false if none is due. New hosts come first, and "new" leaves out
+   * the others. Only the Pi that scans the subnet calls this.
    */
-  step(ownSubnet: OwnSubnet, nowMs: Millis): void {
-    if (nowMs - this.steppedMs < SECOND_MS) return;
-    this.steppedMs = nowMs;
-
+  lookUpNext(scope: "new" | "all", ownSubnet: OwnSubnet, nowMs: Millis): boolean {
     const due = this.neighbours.flatMap(({ mac, ip }) => {
       const host = this.hosts.byMac.get(mac);
       if (host?.state !== "here") return [];
@@ -65,15 +59,12 @@ export class NameLookups {
     });
     due.sort((left, right) => left.count - right.count);
 
-    const asked = new Set<KnownHost>();
-    for (const { host, ip, count } of due) {
-      if (asked.size === HOSTS_PER_SECOND) return;
-      // Ask a host with several addresses only once. Also skip this Pi's own addresses and those
-      // behind a router, for which `sourceFor` returns undefined.
-      if (asked.has(host) || sourceFor(ip, ownSubnet) === undefined) continue;
-      asked.add(host);
-      void this.lookUp(host, ip, count, nowMs);
-    }
+    // Skip this Pi's own addresses and those behind a router, which have no source address.
+    const next = due.find(({ ip }) => sourceFor(ip, ownSubnet) !== undefined);
+    if (next === undefined || (scope === "new" && next.count > 0)) return false;
+
+    void this.lookUp(next.host, next.ip, next.count, nowMs);
+    return true;
   }
 
   private async lookUp(host: KnownHost, ip: string, count: number, nowMs: Millis): Promise<void> {

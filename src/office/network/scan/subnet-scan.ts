@@ -2,7 +2,7 @@
 // table (the ARP cache), but only one of them, the scanner, probes for hosts. `HostScan` calls
 // these methods regularly:
 // - `choose` decides whether this Pi is the scanner.
-// - `step` sends the probes that are due.
+// - `listSenders` offers the probes and lookups that are due.
 // - `read` collects the answers from the neighbour table.
 // - `publish` decides which hosts are here, and tells the other Pis.
 //
@@ -23,6 +23,7 @@ import { silentNodes } from "../../nodes/contact.ts";
 import { Coverage, membersBySubnet } from "../coverage.ts";
 import { type HostReport, reportsByMac } from "../reports.ts";
 import { PI_MACS_MAX, type SubnetRecord, subnetTable } from "../tables.ts";
+import type { Sender } from "./arp-pace.ts";
 import { type ProbeBudget, Probes } from "./arp-probes.ts";
 import { addressCount, Sweep } from "./arp-sweep.ts";
 import { findDueProbes } from "./due-probes.ts";
@@ -33,12 +34,8 @@ import { NameLookups } from "./name-lookups.ts";
 import { isPrivate, isWired, type OwnSubnet, sourceFor } from "./own-subnets.ts";
 import { Peers, rankScanners } from "./peers.ts";
 
-/** The scanner takes a step this often. */
-export const STEP_MS = SECOND_MS;
-/** Keeps the first sweep within 10 addresses per second, including the probes of other Pis. */
-const PROBES_PER_STEP_MAX = 9;
-/** A quick scan covers a /24 in four steps. */
-const QUICK_PROBES_PER_STEP_MAX = 64;
+/** A quick scan covers a /24 in eight turns, with up to 200 ARP packets per second. */
+const QUICK_PROBES_PER_TURN = 32;
 /** Pis that start together wait this long to learn of each other, so that only one scans. */
 const SETTLE_MS = 10 * SECOND_MS;
 /** Hints and the sweep skip an address whose last proof is at most this old. */
@@ -49,7 +46,7 @@ const SILENCE_MS = MINUTE_MS;
  * The first sweep's progress is published in steps of this size. A Pi that takes over repeats at
  * most this many addresses.
  */
-const PROGRESS_STEP = 64;
+const PROGRESS_STEP = 16;
 
 export interface ScanRules extends PublishingRules {
   /** The subnets in which this Pi may send probes. */
@@ -80,6 +77,8 @@ export class SubnetScan {
   private readonly presentHostHints = new Hints();
   private readonly sweep: Sweep;
   private readonly peers: Peers;
+  /** The addresses of other Pis whose probes are waiting for a turn. */
+  private readonly duePeerIps = new Set<string>();
   private readonly publisher: HostPublisher;
   private readonly names: NameLookups;
   private listening: { readonly addressKey: string; stop(): void } | undefined;
@@ -131,7 +130,7 @@ export class SubnetScan {
 
   /** How urgently the neighbour table is needed for the answers to probes. */
   get awaitedAnswers(): "soon" | "later" | "none" {
-    if (this.probes.awaits("free", "guess")) return "soon";
+    if (this.duePeerIps.size > 0 || this.probes.awaits("free", "guess")) return "soon";
     return this.probes.awaits("main", "spare") ? "later" : "none";
   }
 
@@ -197,53 +196,88 @@ export class SubnetScan {
   }
 
   /**
-   * Sends the probes that are due, the most urgent first. Each is charged to a budget that limits
-   * broadcasts: "main" can use the whole rate, "guess" a third, and "spare" what the guesses leave.
+   * Lists the parts of this scan that may have something to send now. Probes are also charged to a
+   * budget that limits the subnet's broadcasts: "main" can use the whole rate, "guess" a third, and
+   * "spare" what the guesses leave.
    */
-  step(nowMs: Millis): void {
+  listSenders(nowMs: Millis): readonly Sender[] {
     const { own, probes, sweep } = this;
-    if (!this.isScanner || own === undefined) return;
-    this.names.step(own, nowMs);
-
-    const mayAsk = (ip: string) => !probes.isPending(ip) && sourceFor(ip, own) !== undefined;
-    const due = findDueProbes([...this.hosts.byMac.values()], this.rules, nowMs, mayAsk);
-    let probesLeft =
-      this.rules.isQuick && sweep.isFirst ? QUICK_PROBES_PER_STEP_MAX : PROBES_PER_STEP_MAX;
-    const probeAll = (ips: readonly string[], budget: ProbeBudget) => {
-      for (const ip of ips) {
-        if (probesLeft === 0 || !probes.allows(budget, nowMs)) return;
-        if (!mayAsk(ip)) continue;
-        this.ask(ip, budget, nowMs);
-        probesLeft -= 1;
-      }
+    const sender = (name: string, priority: Sender["priority"], send: Sender["send"]) => {
+      return { id: `${this.subnet} ${name}`, priority, send };
     };
+
+    const peers = sender("peers", "urgent", () => this.probePeer(nowMs));
+    if (!this.isScanner || own === undefined) return [peers];
+    if (this.rules.isQuick && sweep.isFirst) {
+      return [peers, sender("sweep", "urgent", () => this.sweepQuickly(nowMs))];
+    }
+
+    const hosts = [...this.hosts.byMac.values()];
+    const due = findDueProbes(hosts, this.rules, nowMs, (ip) => this.mayAsk(ip));
+    const probe = (ips: readonly string[], budget: ProbeBudget) =>
+      this.probeFirst(ips, budget, nowMs);
 
     // A series is a run of probes so close together that even a sleeping phone would answer one.
     // "keep-in" probes a registered host that is halfway to counting as gone.
-    probeAll([...this.dueRouter(nowMs), ...due("series")], "main");
-    probeAll([...due("new-series"), ...due("keep-in")], "main");
-    // The previous host at these addresses didn't answer, so look for a new one.
-    for (const [ip, budget] of probes.unsettled) probeAll([ip], budget);
-    probeAll(this.newHostHints.due(nowMs), "guess");
+    const probeForPresence = () =>
+      probe([...this.dueRouter(nowMs), ...due("series")], "main") ||
+      probe([...due("new-series"), ...due("keep-in")], "main") ||
+      // The previous host at these addresses didn't answer, so look for a new one.
+      [...probes.unsettled].some(([ip, budget]) => probe([ip], budget)) ||
+      probe(this.newHostHints.due(nowMs), "guess");
 
     // These are the uncertain hosts, and registered hosts that may be back at their last address.
-    probeAll([...due("recheck"), ...due("check"), ...due("last-address")], "spare");
-    probeAll(this.presentHostHints.due(nowMs), "spare");
+    const probeUncertain = () =>
+      probe([...due("recheck"), ...due("check"), ...due("last-address")], "spare") ||
+      probe(this.presentHostHints.due(nowMs), "spare");
 
-    // The sweep gets the remaining probes. The first sweep isn't charged to any budget.
-    while (probesLeft > 0) {
-      const budget: ProbeBudget = sweep.isFirst ? "free" : "main";
-      if (!probes.allows(budget, nowMs)) break;
+    // Repeated lookups would take half of the turns away from the first sweep.
+    const lookUpName = () => this.names.lookUpNext(sweep.isFirst ? "new" : "all", own, nowMs);
 
-      const ip = sweep.next(nowMs);
-      if (ip === undefined) break;
-      if (nowMs - probes.provedMs(ip) > FRESH_MS) probeAll([ip], budget);
-    }
+    return [
+      peers,
+      sender("presence", "urgent", probeForPresence),
+      sender("checks", "routine", probeUncertain),
+      sender("names", "routine", lookUpName),
+      sender("sweep", "routine", () => this.sweepNext(nowMs)),
+    ];
   }
 
   stop(): void {
     this.listening?.stop();
     this.listening = undefined;
+  }
+
+  private probePeer(nowMs: Millis): boolean {
+    const [ip] = this.duePeerIps;
+    if (ip === undefined) return false;
+
+    this.duePeerIps.delete(ip);
+    this.probes.ask(ip, "free", nowMs);
+    return true;
+  }
+
+  /** Probes the sweep's next address that has no fresh proof. Returns false if none is due. */
+  private sweepNext(nowMs: Millis): boolean {
+    const { probes, sweep } = this;
+    const budget = sweep.isFirst ? "free" : "main";
+
+    while (probes.allows(budget, nowMs)) {
+      const ip = sweep.next(nowMs);
+      if (ip === undefined) return false;
+
+      const isFresh = nowMs - probes.provedMs(ip) <= FRESH_MS;
+      if (!isFresh && this.probeFirst([ip], budget, nowMs)) return true;
+    }
+    return false;
+  }
+
+  /** Probes many addresses in one turn. Only `up --scan` does this, because a switch may object. */
+  private sweepQuickly(nowMs: Millis): boolean {
+    for (let count = 0; count < QUICK_PROBES_PER_TURN && this.sweep.isFirst; count++) {
+      this.sweepNext(nowMs);
+    }
+    return true;
   }
 
   /** Returns the reason why this Pi can't scan the subnet, or undefined if it can. */
@@ -292,7 +326,7 @@ export class SubnetScan {
     for (const peer of rankScanners(online, this.rules.hash)) {
       if (peer.pi === self) break;
       const ip = parseHostIp(peer.ip ?? "");
-      if (this.peers.claimProbe(peer, nowMs) && ip) this.probes.ask(ip, "free", nowMs);
+      if (this.peers.claimProbe(peer, nowMs) && ip) this.duePeerIps.add(ip);
       if (!this.peers.isFar(peer, nowMs)) return false;
     }
 
@@ -358,13 +392,25 @@ export class SubnetScan {
     (isKnown ? this.presentHostHints : this.newHostHints).add(ip, nowMs);
   }
 
-  private ask(ip: string, budget: ProbeBudget, nowMs: Millis): void {
+  private mayAsk(ip: string): boolean {
+    const { own, probes } = this;
+    return own !== undefined && !probes.isPending(ip) && sourceFor(ip, own) !== undefined;
+  }
+
+  /** Probes the first address that can be probed, budget permitting. Returns whether it did. */
+  private probeFirst(ips: readonly string[], budget: ProbeBudget, nowMs: Millis): boolean {
+    if (!this.probes.allows(budget, nowMs)) return false;
+
+    const ip = ips.find((candidate) => this.mayAsk(candidate));
+    if (ip === undefined) return false;
+
     const address = this.hosts.holderOf(ip)?.addresses.find((known) => known.ip === ip);
     if (address !== undefined) address.askedMs = nowMs;
     if (ip === this.routerIp) this.routerAskedMs = nowMs;
     this.newHostHints.markProbed(ip, nowMs);
     this.presentHostHints.markProbed(ip, nowMs);
     this.probes.ask(ip, budget, nowMs);
+    return true;
   }
 
   /** Sends a probe only within the subnet, because addresses come from strangers and other Pis. */

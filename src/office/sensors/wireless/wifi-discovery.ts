@@ -86,9 +86,9 @@ const FAMILIES: readonly Family[] = [
 const QUERY_MS = { looking: 15 * SECOND_MS, idle: 5 * MINUTE_MS };
 /**
  * The maximum number of probes per call of `find`, because anyone can announce any number of
- * devices.
+ * devices. Probes are paced, so this many take about five seconds.
  */
-const PROBES_MAX = 32;
+const PROBES_MAX = 8;
 
 const familyOf = ({ type, host }: AnnouncedServer) =>
   FAMILIES.find(({ types, hosts }) => types.includes(type) && hosts.test(host));
@@ -122,7 +122,7 @@ export class WifiDiscovery {
     mode: keyof typeof QUERY_MS,
     isUsed: (discovered: DiscoveredDevice) => boolean,
   ): Promise<DiscoveredDevice[]> {
-    const { clock, random } = this.devices.context;
+    const { clock, random, use } = this.devices.context;
     if (clock.monotonicMs() - this.queriedMs >= QUERY_MS[mode]) {
       this.queriedMs = clock.monotonicMs();
       const servers = await this.query((others) => this.isFirstAmong(others));
@@ -140,9 +140,20 @@ export class WifiDiscovery {
       return atMs - lastMs >= (isWanted ? family.pauseMs : QUERY_MS.idle);
     });
 
-    const probes = sample(random, due, PROBES_MAX).map(async ([name, server]) =>
-      this.probed.set(name, { discoveredDevices: await this.probe(server).catch(() => []), atMs }),
-    );
+    // The servers that have waited longest come first, and chance decides among the new ones.
+    const probedMs = (name: string) => this.probed.get(name)?.atMs ?? Number.MIN_SAFE_INTEGER;
+    const chosen = sample(random, due, due.length)
+      .toSorted(([left], [right]) => probedMs(left) - probedMs(right))
+      .slice(0, PROBES_MAX);
+
+    const probes: Promise<unknown>[] = [];
+    for (const [name, server] of chosen) {
+      await use(networkFeature).scan.pace.waitForTurn();
+      const probe = this.probe(server).catch(() => []);
+      probes.push(
+        probe.then((discoveredDevices) => this.probed.set(name, { discoveredDevices, atMs })),
+      );
+    }
     await Promise.all(probes);
     return [...this.probed.values()].flatMap(({ discoveredDevices }) => discoveredDevices);
   }
