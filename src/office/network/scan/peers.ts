@@ -78,9 +78,15 @@ export class Peers {
 
   /** Returns whether the peer should be probed now, and if so, counts the attempt. */
   claimProbe(peer: SubnetMember, nowMs: Millis): boolean {
+    if (this.isNear(peer)) {
+      // Answered probes must not count as failures when the peer has to be found again.
+      this.tries.delete(peer.pi);
+      return false;
+    }
+
     const { count = 0, lastMs = -Infinity } = this.tries.get(peer.pi) ?? {};
     const pauseMs = count < TRIES ? TRY_MS : RECHECK_MS;
-    if (this.isNear(peer) || nowMs - lastMs < pauseMs) return false;
+    if (nowMs - lastMs < pauseMs) return false;
     this.tries.set(peer.pi, { count: count + 1, lastMs: nowMs });
     return true;
   }
