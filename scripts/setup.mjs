@@ -11,6 +11,7 @@ import {
   mkdirSync,
   readdirSync,
   readFileSync,
+  renameSync,
   rmSync,
   statSync,
   symlinkSync,
@@ -21,6 +22,7 @@ import { totalmem } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { lockFolder } from "./setup/lock.mjs";
+import { addAddresses } from "./setup/package-addresses.mjs";
 import { adviceFor, describeFailure, runStep } from "./setup/steps.mjs";
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
@@ -29,6 +31,8 @@ process.chdir(root);
 const [major, minor] = process.versions.node.split(".").map(Number);
 
 const STAMPS = "node_modules/.watercooler";
+/** npm installs here, from a copy of the lock file that has the addresses of the packages. */
+const STAGING = "node_modules/.staging-project";
 /** npm lists the installed packages in this file, at the end of every command that changes them. */
 const INSTALLED_LIST = "node_modules/.package-lock.json";
 /**
@@ -82,8 +86,14 @@ function checkSystem() {
   }
 }
 
+/** Returns the command of the npm that started this script, or else of the one on PATH. */
+function findNpm() {
+  const ownNpm = process.env.npm_execpath ?? "";
+  return ownNpm.endsWith("npm-cli.js") ? [process.execPath, ownNpm] : ["npm"];
+}
+
 /** Runs npm as a step, with further environment `variables`. */
-function runNpm({ name, activity, args, variables }) {
+function runNpm({ name, activity, args, variables, cwd }) {
   const env = { ...process.env, ...variables };
   // npm may belong to another Node.js. Native modules must be compiled for this one.
   env.PATH = `${dirname(process.execPath)}:${process.env.PATH}`;
@@ -96,10 +106,8 @@ function runNpm({ name, activity, args, variables }) {
     env.CPATH = [process.env.CPATH, join(prefix, "include")].filter(Boolean).join(":");
   }
 
-  const ownNpm = process.env.npm_execpath ?? "";
-  const npm = ownNpm.endsWith("npm-cli.js") ? [process.execPath, ownNpm] : ["npm"];
   // Below this level, npm 10 doesn't always say why a download failed.
-  return runStep({ name, activity, command: [...npm, ...args, "--loglevel=http"], env });
+  return runStep({ name, activity, command: [...findNpm(), ...args, "--loglevel=http"], env, cwd });
 }
 
 /** Runs the install scripts of packages, which .npmrc turns off. */
@@ -125,19 +133,49 @@ function hashPackages() {
     .digest("hex");
 }
 
+function prepareStaging() {
+  // node_modules itself stays, because it is a volume in many containers.
+  mkdirSync("node_modules", { recursive: true });
+  rmSync(STAMPS, { recursive: true, force: true });
+  for (const name of readdirSync("node_modules")) {
+    rmSync(join("node_modules", name), { recursive: true, force: true });
+  }
+
+  const lock = JSON.parse(readFileSync("package-lock.json", "utf8"));
+  const [program, ...args] = [...findNpm(), "config", "get", "registry"];
+  const registry = spawnSync(program, args, { encoding: "utf8" });
+  // npm refuses to print an address that contains a password.
+  if (registry.status === 0) addAddresses(lock, registry.stdout.trim());
+
+  mkdirSync(STAGING);
+  writeFileSync(join(STAGING, "package-lock.json"), JSON.stringify(lock));
+  for (const file of ["package.json", ".npmrc"])
+    writeFileSync(join(STAGING, file), contentOf(file));
+}
+
 async function installPackages() {
   if (readStamp("packages") === hashPackages()) return;
 
-  rmSync(STAMPS, { recursive: true, force: true });
-  rmSync(INSTALLED_LIST, { force: true });
+  prepareStaging();
 
   // NODE_ENV=production or the user's .npmrc could leave out the tools that build the program.
   const included = ["--include=dev", "--include=optional"];
   const args = ["ci", ...included, "--ignore-scripts", "--no-audit", "--no-fund"];
-  const step = await runNpm({ name: "packages", activity: "installing packages", args });
+  const step = await runNpm({
+    name: "packages",
+    activity: "installing packages",
+    args,
+    cwd: STAGING,
+  });
 
   // npm 10 can exit with status 0 after a failed download.
-  if (!step.succeeded || !existsSync(INSTALLED_LIST)) throw new Error(describeFailure(step));
+  const isComplete = step.succeeded && existsSync(join(STAGING, INSTALLED_LIST));
+  if (!isComplete) throw new Error(describeFailure(step));
+
+  for (const name of readdirSync(join(STAGING, "node_modules"))) {
+    renameSync(join(STAGING, "node_modules", name), join("node_modules", name));
+  }
+  rmSync(STAGING, { recursive: true });
   writeStamp("packages", hashPackages());
 }
 

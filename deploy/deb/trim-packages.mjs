@@ -1,7 +1,7 @@
 // node trim-packages.mjs REGISTRY: changes package.json and its lock file in a copy of the sources,
 // so that "npm ci" downloads far less on a Pi. Versions and checksums stay.
 import { readFileSync, writeFileSync } from "node:fs";
-import { basename } from "node:path";
+import { addAddresses } from "../../scripts/setup/package-addresses.mjs";
 
 const FOR_CHECKS_AND_TESTS = [
   "@biomejs/biome",
@@ -12,7 +12,6 @@ const FOR_CHECKS_AND_TESTS = [
   "tsx",
   "typescript",
 ];
-const registry = process.argv[2].replace(/\/$/, "");
 
 function change(file, edit) {
   const content = JSON.parse(readFileSync(file, "utf8"));
@@ -24,10 +23,4 @@ change("package.json", ({ devDependencies }) => {
   for (const name of FOR_CHECKS_AND_TESTS) delete devDependencies[name];
 });
 
-// Without the address of a package, npm first reads the list of all its versions.
-change("package-lock.json", ({ packages }) => {
-  for (const [path, one] of Object.entries(packages).filter(([, { integrity }]) => integrity)) {
-    const name = one.name ?? path.split("node_modules/").at(-1);
-    one.resolved ??= `${registry}/${name}/-/${basename(name)}-${one.version}.tgz`;
-  }
-});
+change("package-lock.json", (lock) => addAddresses(lock, process.argv[2]));

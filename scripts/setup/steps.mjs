@@ -75,12 +75,12 @@ for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.once(signal, stop)
  * Runs `command`, a program followed by its arguments, and logs its output in dist/logs/NAME.log.
  * Resolves with `{ succeeded, activity, log, output }`, and throws if the program can't be started.
  */
-export async function runStep({ name, activity, command: [program, ...args], env }) {
+export async function runStep({ name, activity, command: [program, ...args], env, cwd }) {
   const log = resolve(LOG_FOLDER, `${name}.log`);
   mkdirSync(LOG_FOLDER, { recursive: true });
 
   const file = openSync(log, "w");
-  const child = spawn(program, args, { stdio: ["ignore", file, file], env });
+  const child = spawn(program, args, { stdio: ["ignore", file, file], env, cwd });
   closeSync(file);
 
   children.add(child);

@@ -1,4 +1,4 @@
-// Runs the real setup script and the real npm in a tiny project, whose packages are local folders.
+// Runs the real setup script and the real npm in a tiny project, whose packages are local archives.
 // The stages "oldest" and "newest" of CI run the script with our real packages.
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
@@ -6,6 +6,7 @@ import { once } from "node:events";
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import test, { type TestContext } from "node:test";
+import { create as createArchive } from "tar";
 import { folder } from "../support/cli-harness.ts";
 import { inRepository } from "../support/repository.ts";
 import { until } from "../support/until.ts";
@@ -40,13 +41,23 @@ class Project {
     // Nothing listens on this port.
     this.write(".npmrc", "registry=http://127.0.0.1:1\nfetch-retries=0\nignore-scripts=true\n");
 
-    for (const name of PACKAGES) {
-      this.write(`${name}/package.json`, JSON.stringify({ name, version: "1.0.0" }));
-      this.write(`${name}/index.js`, "module.exports = class { close() {} };");
-    }
-    const devDependencies = Object.fromEntries(PACKAGES.map((name) => [name, `file:${name}`]));
+    const devDependencies = Object.fromEntries(PACKAGES.map((name) => [name, this.pack(name)]));
     this.write("package.json", JSON.stringify({ devDependencies }));
     this.install("--package-lock-only");
+
+    // npm makes these paths relative, but the setup installs in another folder.
+    const lock = this.read("package-lock.json");
+    this.write("package-lock.json", lock.replaceAll(/"file:(?!\/)/g, `"file:${this.root}/`));
+  }
+
+  /** Creates a package, and returns its address. */
+  pack(name: string): string {
+    this.write(`${name}/package.json`, JSON.stringify({ name, version: "1.0.0" }));
+    this.write(`${name}/index.js`, "module.exports = class { close() {} };");
+
+    const file = this.pathOf(`${name}.tgz`);
+    createArchive({ file, cwd: this.root, gzip: true, sync: true }, [name]);
+    return `file:${file}`;
   }
 
   pathOf(file: string): string {
@@ -131,7 +142,7 @@ test("the setup installs what npm leaves out with NODE_ENV=production", async (c
   const project = new Project(context);
 
   for (const moment of ["before the first setup", "after a setup"]) {
-    project.install();
+    project.install("--no-save");
     assert.ok(!existsSync(project.pathOf("node_modules/bundler")), moment);
 
     await project.run();
@@ -142,8 +153,7 @@ test("the setup installs what npm leaves out with NODE_ENV=production", async (c
 test("only a failed download is blamed on the network", async (context) => {
   const project = new Project(context);
 
-  project.write("extra/package.json", JSON.stringify({ name: "extra", version: "1.0.0" }));
-  project.write("package.json", JSON.stringify({ dependencies: { extra: "file:extra" } }));
+  project.write("package.json", JSON.stringify({ dependencies: { extra: project.pack("extra") } }));
   const mismatch = await project.run(1);
   assert.match(mismatch, /Missing: extra.*doesn't match package\.json/s);
   assert.doesNotMatch(mismatch, /network/);
