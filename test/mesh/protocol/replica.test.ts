@@ -3,7 +3,10 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { utf8 } from "#base/bytes/bytes";
 import { compareStamps } from "#base/time/hlc";
-import { DAY_MS } from "#base/time/time";
+import { DAY_MS, MINUTE_MS } from "#base/time/time";
+import { DELETED_KEYS_MAX } from "#mesh/protocol/replica/writer";
+import { sampleTable } from "#office/devices/tables";
+import { Site, sampleOf } from "../../support/office-site.ts";
 import { Node, signed } from "../replica-bench.ts";
 
 function writerAndReader() {
@@ -68,4 +71,35 @@ test("a node whose clock went back during a restart still stamps its writes in o
   writer.restart(writer.disk());
 
   assert.ok(compareStamps(write("kitchen").stamp, last.stamp) > 0);
+});
+
+test("only current values count towards a node's quota, after overwrites and restarts", () => {
+  const { writer, write } = writerAndReader();
+  const filled = () => writer.replica.state(writer.id)?.filled ?? assert.fail();
+  write("a".repeat(10_000));
+  const withOneValue = filled();
+
+  write("b".repeat(10_000));
+  assert.equal(filled(), withOneValue);
+
+  // The entries of a new incarnation are a few bytes longer.
+  writer.restart(writer.disk());
+  assert.ok(filled() < 1.1 * withOneValue);
+
+  write("short");
+  assert.ok(filled() < withOneValue / 2);
+});
+
+test("a reading keeps its age when it is copied into a new incarnation", () => {
+  const lab = new Site(1, "lab");
+  const sample = sampleOf({ room: "lab", everyMs: MINUTE_MS, value: 21, ageMs: MINUTE_MS });
+  lab.write(sampleTable.entryKey("climate"), sample, 2 * MINUTE_MS);
+
+  // The writer starts a new incarnation to get rid of this many deleted keys.
+  for (let index = 0; index <= DELETED_KEYS_MAX; index++) {
+    lab.write(sampleTable.entryKey(`removed-${index}`), undefined, 7 * MINUTE_MS);
+  }
+
+  const copy = sampleTable.get(lab.replica, lab.self, "climate");
+  assert.equal(copy?.readings[0]?.ageMs, 6 * MINUTE_MS);
 });
