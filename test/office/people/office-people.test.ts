@@ -20,6 +20,10 @@ test("a person's room is only known if no Pi in another room could have seen the
   assert.equal(roomOfPerson([seen(1, "10.0.9.7", "10.0.0.7")], flat), undefined);
   assert.equal(roomOfPerson([seen(1, "10.0.9.7")], [kitchen]), undefined, "nobody else to tell");
 
+  const withHall = (address: string) => [...flat, piIn(3, "hall", address)];
+  assert.equal(roomOfPerson([seen(1, "10.0.9.7")], withHall("10.0.5.3:7946")), "kitchen");
+  assert.equal(roomOfPerson([seen(1, "10.0.9.7")], withHall("10.0.9.3:7946")), undefined);
+
   const silent = [kitchen, { ...piIn(2, "lab", "10.0.0.2:7946"), ageMs: 60_000 }];
   assert.equal(roomOfPerson([seen(1, "10.0.9.7")], silent), undefined);
 
