@@ -17,13 +17,14 @@ import {
   symlinkSync,
   writeFileSync,
 } from "node:fs";
+import { rm } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { totalmem } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { lockFolder } from "./setup/lock.mjs";
 import { addAddresses } from "./setup/package-addresses.mjs";
-import { adviceFor, describeFailure, runStep } from "./setup/steps.mjs";
+import { adviceFor, describeFailure, runStep, showProgress } from "./setup/steps.mjs";
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 process.chdir(root);
@@ -133,21 +134,22 @@ function hashPackages() {
     .digest("hex");
 }
 
-function prepareStaging() {
-  // node_modules itself stays, because it is a volume in many containers.
-  mkdirSync("node_modules", { recursive: true });
+/** node_modules itself stays, because it is a volume in many containers. */
+async function removePackages() {
   rmSync(STAMPS, { recursive: true, force: true });
-  for (const name of readdirSync("node_modules")) {
-    rmSync(join("node_modules", name), { recursive: true, force: true });
-  }
 
+  const paths = readdirSync("node_modules").map((name) => join("node_modules", name));
+  await Promise.all(paths.map((path) => rm(path, { recursive: true, force: true })));
+}
+
+function prepareStaging() {
   const lock = JSON.parse(readFileSync("package-lock.json", "utf8"));
   const [program, ...args] = [...findNpm(), "config", "get", "registry"];
   const registry = spawnSync(program, args, { encoding: "utf8" });
   // npm refuses to print an address that contains a password.
   if (registry.status === 0) addAddresses(lock, registry.stdout.trim());
 
-  mkdirSync(STAGING);
+  mkdirSync(STAGING, { recursive: true });
   writeFileSync(join(STAGING, "package-lock.json"), JSON.stringify(lock));
   for (const file of ["package.json", ".npmrc"])
     writeFileSync(join(STAGING, file), contentOf(file));
@@ -156,6 +158,7 @@ function prepareStaging() {
 async function installPackages() {
   if (readStamp("packages") === hashPackages()) return;
 
+  if (existsSync("node_modules")) await showProgress("removing the old packages", removePackages());
   prepareStaging();
 
   // NODE_ENV=production or the user's .npmrc could leave out the tools that build the program.

@@ -33,6 +33,7 @@ const JOB_MS_MAX = 900_000;
 const SEPARATE_JOB_MS_MAX = 4 * 3_600_000;
 /** The end of the output has only the names of further failures. */
 const SUMMARIES_MAX = 10;
+const PROGRESS_MS = 15_000;
 
 /**
  * V8 is tuned for long runs with cores to spare. In a test, optimizing and collecting take over a
@@ -131,6 +132,11 @@ function printTimes() {
 }
 
 console.log(`Running ${files.length} test files with Node.js ${process.versions.node} ...`);
+if (suite === undefined && !isVerbose) {
+  const printProgress = () =>
+    console.log(`  Still testing (${Math.round(process.uptime())} s) ...`);
+  setInterval(printProgress, PROGRESS_MS).unref();
+}
 if (isSeparate) for (const job of jobs) await run(job);
 else await schedule(jobs, run);
 
