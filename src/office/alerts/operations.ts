@@ -24,7 +24,7 @@ import {
   silenceSchema,
 } from "./schemas.ts";
 import { problemTitle } from "./shared/title.ts";
-import { findSilences, shortenAlertId } from "./silences.ts";
+import { findSilenceKeys, findSilences, shortenAlertId } from "./silences.ts";
 import { NAME_BYTES_MAX, silenceTable } from "./tables.ts";
 import { isShownTo } from "./visibility.ts";
 
@@ -96,7 +96,8 @@ export const alertOperations: readonly Operation<Alerts>[] = [
         untilMs: Math.round(nowMs + (parseDuration(body.for) ?? 0)),
         ...(body.note && { note: body.note }),
       };
-      await caller.change([silenceTable.change(shortenAlertId(context, alert), silence)]);
+      const keys = new Set([shortenAlertId(context, alert), ...findSilenceKeys(context, alert)]);
+      await caller.change([...keys].map((key) => silenceTable.change(key, silence)));
       return requireSilence(context, alert);
     },
   }),
@@ -108,8 +109,8 @@ export const alertOperations: readonly Operation<Alerts>[] = [
     answers: { 404: NOT_SILENCED },
     async run({ params: { alert }, caller, context }) {
       requireSilence(context, alert);
-      // A change without a value deletes the row. Its key is a hash of the alert's ID.
-      await caller.change([silenceTable.change(shortenAlertId(context, alert))]);
+      // A change without a value deletes the row.
+      await caller.change(findSilenceKeys(context, alert).map((key) => silenceTable.change(key)));
     },
   }),
 ];

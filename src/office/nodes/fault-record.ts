@@ -5,6 +5,7 @@ import { cutToBytes } from "#base/bytes/bytes";
 import { many, nested, optional, real, record, text } from "#base/bytes/tlv";
 import { diagnosisField } from "#base/problems/diagnosis-schema";
 import type { Fault } from "#base/problems/fault";
+import { currentFault } from "#base/problems/former-types";
 import { isProblemType, PROBLEM_TYPES, type SubjectKind } from "#base/problems/problem-types";
 import { problemSentence } from "#base/problems/sentence";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
@@ -63,9 +64,10 @@ export function faultOfRecord(
     ]),
   );
 
-  if (!isProblemType(type)) return VALID_TYPE_NAME.test(type) ? { type, figures, text } : undefined;
-  if (!subjects.includes(PROBLEM_TYPES[type].subject)) return undefined;
-  return { type, figures, ...(diagnosis && { diagnosis }) };
+  const found = currentFault({ type, figures, ...(diagnosis && { diagnosis }) });
+  if (!isProblemType(found.type))
+    return VALID_TYPE_NAME.test(type) ? { type, figures, text } : undefined;
+  return subjects.includes(PROBLEM_TYPES[found.type].subject) ? found : undefined;
 }
 
 /** Whether to replace the records written `ageMs` ago. A change of types is always written. */
