@@ -31,7 +31,6 @@ async function pipe(
       const error = errorOf(nowMs, readings);
       if (error) throw error;
       requests.push(readings);
-      return { late: readings.filter(({ at }) => START_MS + nowMs - Number(at) > 300_000).length };
     },
   });
 
@@ -88,7 +87,7 @@ test("a line without a value is skipped, as in a CSV file, and is not a failure"
   const { values, counts, warnings } = await pipe([`1\n${missing.join("\n")}\n2\n`], () => false);
 
   assert.deepEqual(values, [1, 2]);
-  assert.deepEqual(counts, { sent: 2, late: 0, failed: 0 });
+  assert.deepEqual(counts, { sent: 2, failed: 0 });
   assert.equal(warnings.length, missing.length);
   assert.deepEqual(parseLine("lab temperature nan", {}), { ok: true, value: [] });
 });
@@ -108,7 +107,7 @@ test("a reading is retried until the Pi is back, and keeps its original time", a
 
   const old = await pipe(["1\n"], (nowMs) => nowMs < 400_000 && away);
   assert.deepEqual(old.requests, late.requests);
-  assert.deepEqual(old.counts, { sent: 1, late: 1, failed: 0 });
+  assert.deepEqual(old.counts, { sent: 1, failed: 0 });
 });
 
 test("sending survives a single 401, but stops if the token keeps being refused", async () => {
@@ -128,7 +127,6 @@ test("lines that are still unsent at Ctrl-C count as failed", async () => {
   };
   assert.deepEqual((await pipe(["1\n2\n"], away, stop.signal)).counts, {
     sent: 0,
-    late: 0,
     failed: 2,
   });
 });

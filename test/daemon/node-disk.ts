@@ -91,7 +91,7 @@ async function startsOnIt(broken: NodeProcess, healthy: NodeProcess): Promise<vo
     START_MS_MAX,
   );
   assert.ok(await shows(broken, "broken/shelf", 5)(), "the data on its disk");
-  assert.equal(await broken.push("box", 2), 507);
+  assert.equal(await broken.push("box", 2), 202);
   assert.equal(await setTarget(broken, TARGET, 21), 507);
   assert.equal(await healthy.push("shelf", 6), 202);
   await until("6 at the restarted node", shows(broken, "healthy/shelf", 6), SPREAD_MS_MAX);
@@ -130,7 +130,8 @@ async function main(): Promise<Record<string, number>> {
     );
     assert.match(sentencesOf((await health(broken))?.problems, "store-failing"), detail);
     assert.equal(await broken.status("/v1/health"), 503);
-    assert.equal(await broken.push("box", 2), 507, "a write that can't be stored is refused");
+    assert.equal(await broken.push("box", 2), 202, "a current reading doesn't need the card");
+    await until("2 at the other", shows(healthy, "broken/box", 2), SPREAD_MS_MAX);
     assert.equal(await setTarget(broken, TARGET, 23), 507);
     // It continues in memory: it receives readings of others, and sends its own.
     assert.equal(await healthy.push("box", 3), 202);

@@ -45,7 +45,7 @@ import type { Sensor, SensorDeps, SensorHealth, SensorStatus } from "./sensor.ts
 export interface FilterDeps
   extends Pick<
     SensorDeps,
-    "clock" | "timers" | "log" | "lastFault" | "hasDevice" | "recall" | "awaited"
+    "clock" | "timers" | "log" | "lastFault" | "hasDevice" | "recall" | "awaited" | "leakAgeMs"
   > {
   /**
    * The type of hardware to check for faults. Spikes are rejected for both types.
@@ -243,25 +243,19 @@ export class FilteredSensor implements Sensor {
     return whyImpossible(kind, calibrated(this.filtersOf(kind), value))?.text;
   }
 
-  /** Returns a past reading with the calibration and the usual interval of its channel. */
-  protected applyCalibration(reading: Reading): Reading {
-    const value = this.withOffset(reading, calibrated(this.filtersOf(reading.kind), reading.value));
-    const everyMs = this.channels.get(keyOf(reading))?.validity.everyMs ?? reading.everyMs;
-    return { ...reading, value, everyMs };
-  }
-
   /** Checks a new reading, and either accepts or rejects it. */
-  protected handle(reading: Reading): void {
-    const { kind, value, ageMs = 0 } = reading;
+  protected handle(received: Reading): void {
+    const reading = this.putLeakInOrder(received);
+    const { kind, value } = reading;
     if (this.emit === undefined || this.deps.leftOut?.includes(kind)) return;
+
+    if (this.isOutOfOrder(received)) return this.countRefusal("out of order");
 
     const known = this.channels.get(keyOf(reading));
     if (known === undefined && !this.admit([reading])) return;
 
     const nowMs = this.deps.clock.monotonicMs();
     const channel = known ?? this.addChannel(reading);
-    if (this.isOutOfOrder(channel, nowMs - ageMs)) return this.countRefusal("out of order");
-
     if (this.deps.isProgram) this.learnRhythm(channel, reading, nowMs);
     channel.last = reading;
     channel.heardMs = nowMs;
@@ -362,9 +356,29 @@ export class FilteredSensor implements Sensor {
   }
 
   /** Whether a reading is older than the current one, as when a script or board sends a backlog. */
-  private isOutOfOrder(channel: Channel, measuredMs: Millis): boolean {
-    if (this.deps.guard !== undefined || channel.raw === undefined) return false;
-    return measuredMs < channel.measuredMs - TRANSIT_MS_MAX;
+  protected isOutOfOrder(reading: Reading): boolean {
+    const { kind, value, ageMs = 0 } = reading;
+    if (ageMs === 0) return false;
+
+    const behindMs = ageMs - this.findCurrentAge(reading);
+    // "Wet" always counts, because a wrong clock must not hide a leak. Times are often rounded to
+    // whole seconds.
+    if (kind === "leak") return value === 0 && behindMs > SECOND_MS;
+    return this.deps.guard === undefined && behindMs > TRANSIT_MS_MAX;
+  }
+
+  /** Dates a leak state no earlier than the one that it replaces. */
+  private putLeakInOrder(reading: Reading): Reading {
+    if (reading.kind !== "leak" || !reading.ageMs) return reading;
+    return { ...reading, ageMs: Math.min(reading.ageMs, this.findCurrentAge(reading)) };
+  }
+
+  /** Returns the age of a channel's current value, or Infinity if there is none. */
+  private findCurrentAge(name: ChannelName): Millis {
+    const { clock, leakAgeMs } = this.deps;
+    const channel = this.channels.get(keyOf(name));
+    const ageMs = channel?.raw === undefined ? Infinity : clock.monotonicMs() - channel.measuredMs;
+    return name.kind === "leak" && leakAgeMs ? Math.min(ageMs, leakAgeMs(name.sensor)) : ageMs;
   }
 
   /**
@@ -545,6 +559,6 @@ function describeSending(channel: Channel, measuredMs: Millis): Sending | undefi
   return { ...rhythm, overdueMs: Math.ceil(heardMs - measuredMs + validity.overdueMs) };
 }
 
-function keyOf({ sensor, kind }: ChannelName): string {
+export function keyOf({ sensor, kind }: ChannelName): string {
   return `${sensor} ${kind}`;
 }

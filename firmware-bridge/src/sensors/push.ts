@@ -10,7 +10,7 @@ import {
 import { NAME_LENGTH_MAX, type Reading } from "#base/readings/reading";
 import { err, ok, type Result } from "#base/result";
 import type { Millis } from "#base/time/time";
-import { type FilterDeps, FilteredSensor, TOO_MANY } from "./filtered-sensor.ts";
+import { type FilterDeps, FilteredSensor, keyOf, TOO_MANY } from "./filtered-sensor.ts";
 import type { CommonConfig } from "./platform.ts";
 import { type Sensor, toReading } from "./sensor.ts";
 
@@ -80,27 +80,18 @@ export class PushSensor extends FilteredSensor {
       }
       checked.push(read.value);
     }
+
+    // A batch may repeat earlier readings, so only the last one of each channel has to be in order.
+    const last = new Map(checked.map((value) => [keyOf(value.reading), value]));
+    if ([...last.values()].some(({ reading, people }) => !people && this.isOutOfOrder(reading))) {
+      return err(
+        "This sensor has already sent a newer reading. Check the sender's clock. " +
+          'To add past readings, use "watercooler history import".',
+      );
+    }
+
     // `admit` checks that the batch doesn't give the device too many different sensors and kinds.
     return this.admit(checked.map(({ reading }) => reading)) ? ok(checked) : err(TOO_MANY.text);
-  }
-
-  /**
-   * Validates and calibrates values that arrive late, for the history. Passages are left out,
-   * because they don't reveal how many people were in the room at that time.
-   */
-  correctLate(pushed: readonly PushedValue[]): Result<readonly Reading[]> {
-    const corrected: Reading[] = [];
-    for (const value of pushed) {
-      const read = this.convertValue(value);
-      if (!read.ok) return read;
-
-      const { reading, people } = read.value;
-      const impossible = this.whyImpossible(reading);
-      if (impossible !== undefined) return err(impossible);
-      if (people !== undefined || this.config.leftOut?.includes(reading.kind)) continue;
-      corrected.push(this.applyCalibration(reading));
-    }
-    return ok(corrected);
   }
 
   push({ reading, people }: CheckedValue): void {

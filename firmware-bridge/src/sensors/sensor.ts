@@ -121,6 +121,8 @@ export interface SensorDeps {
   readonly log: Log;
   /** The sensor's fault before this start, because a restart doesn't repair a stuck sensor. */
   readonly lastFault?: Fault | undefined;
+  /** Returns the age of a leak sensor's latest state on any Pi, or Infinity if it is unknown. */
+  readonly leakAgeMs?: (sensor: string) => Millis;
   /** Returns the office's last value from a script or a board, whichever Pi received it. */
   readonly recall?: (channel: Pick<Reading, "sensor" | "kind">) => Previous | undefined;
   /**

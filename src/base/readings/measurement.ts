@@ -5,10 +5,10 @@ import * as v from "valibot";
 import { err, ok, type Result } from "../result.ts";
 import { MINUTE_MS, type Millis, SECOND_MS } from "../time/time.ts";
 import { convertUnit } from "./convert-unit.ts";
-import { isBooleanKind, KIND_NAMES, unitOf } from "./kind.ts";
+import { isBooleanKind, KIND_NAMES, type Kind, unitOf } from "./kind.ts";
 import { explainLine } from "./lines/line-error.ts";
 
-/** A reading may be delayed by this much. An older one can only go into the history. */
+/** A reading may be delayed by this much. An older one has to be imported. */
 export const DELAY_MS_MAX = 5 * MINUTE_MS;
 /**
  * Timestamps before September 2001 are ignored. They come from a board whose clock isn't set, and
@@ -43,7 +43,7 @@ export const measurementSchema = v.object({
   at: optional(
     v.nullable(v.union([v.string(), finite], TIME_RULE)),
     "When the value was measured, in RFC 3339 format or as a Unix timestamp in seconds or " +
-      "milliseconds. A reading that is more than 5 minutes old only goes into the history.",
+      "milliseconds. A reading that is more than 5 minutes old is refused, unless its kind is `leak`.",
   ),
   passage: optional(
     v.picklist(["in", "out"], 'Use "in" or "out".'),
@@ -80,6 +80,11 @@ export function valueAndAge(
   if (atMs < UNIX_MS_MIN) return ok({ value });
 
   return ok({ value, ageMs: Math.max(0, Math.round(nowWallMs - atMs)) });
+}
+
+/** Whether a reading is too old to use. A leak state never is, because it may not be sent again. */
+export function isTooOld(kind: Kind, ageMs: Millis = 0): boolean {
+  return kind !== "leak" && ageMs > DELAY_MS_MAX;
 }
 
 function parseTimestamp(at: string | number): Millis {

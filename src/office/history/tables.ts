@@ -100,8 +100,8 @@ export const exclusionTable = lwwMap({
 const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
 const storedImport = v.object({
   /**
-   * The name of the file. Late readings, which a logger sends after an outage, are also stored as
-   * an import, under the name of the Pi that received them.
+   * The name of the file. Version 0.6.0 also stored a logger's late readings as an import, under
+   * the name of the Pi that received them.
    */
   name: v.pipe(v.string(), v.maxLength(IMPORT_NAME_LENGTH_MAX)),
   /** A hash of the uploaded readings, which recognises a repeated file. Late readings have none. */

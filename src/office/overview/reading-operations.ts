@@ -1,18 +1,18 @@
-// Scripts and loggers send their readings here. A recent reading becomes its sensor's current
-// value, whereas a late one only goes into the history.
+// Scripts and loggers send their readings here. A reading either becomes its sensor's current
+// value, or is refused. Past readings only reach the history through an import.
 
 import * as v from "valibot";
 import { readLine } from "#base/readings/lines/read-line";
-import { DELAY_MS_MAX, valueAndAge } from "#base/readings/measurement";
+import { isTooOld, type SentMeasurement, valueAndAge } from "#base/readings/measurement";
 import { isCalled } from "#base/text/readable-id";
 import type { Millis } from "#base/time/time";
 import { type Caller, meets } from "#feature/caller";
+import { instant } from "#feature/fields";
 import type { Operation } from "#feature/operation";
 import { operation, orRefuse, Refused } from "#feature/operation";
 import { explainIssue } from "#feature/schema-issue";
 import type { Device } from "../devices/devices.ts";
 import { devicesFeature } from "../devices/feature.ts";
-import { historyFeature } from "../history/feature.ts";
 import { hasCapacityForDoors } from "../rooms/door-counter.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { addressOfReading } from "../rooms/identity/room-of-reading.ts";
@@ -23,6 +23,8 @@ import { sensorsFeature } from "../sensors/feature.ts";
 import type { PushedSensors } from "../sensors/pushed-sensors.ts";
 
 const LISTED_SENSORS_MAX = 20;
+/** Matches a time of day that isn't followed by a zone. */
+const WITHOUT_ZONE = /[T ]\d+:[\d:.]+$/;
 const OUTSIDE_TOKEN_PLACE =
   "This API token is limited to a room, floor or building, and the sensor or its reading " +
   "belongs somewhere else. Use another token.";
@@ -35,13 +37,11 @@ export const readingOperations: readonly Operation[] = [
     body: pushBody,
     returns: pushedSchema,
     answers: {
-      202:
-        "The readings were accepted. Those that are more than 5 minutes old were only added to " +
-        "the history.",
+      202: "The readings were accepted.",
       404: "The push sensor doesn't exist.",
       422:
-        "A value, unit or time is invalid, or the device is in another room. None of the " +
-        "readings were accepted.",
+        "A value, unit or time is invalid, a reading is too old, or the device is in another " +
+        "room. None of the readings were used, except possibly those of leak sensors.",
     },
     run: async ({ body, caller, context }) => {
       const rooms = context.use(roomsFeature);
@@ -63,7 +63,10 @@ export const readingOperations: readonly Operation[] = [
         if (!measured.ok) throw new Refused(422, measured.error);
         return { ...item, ...measured.value };
       });
-      orRefuse(sensors.checkSpace(timed.filter((reading) => !isLate(reading)).length));
+      timed.sort((left, right) => (right.ageMs ?? 0) - (left.ageMs ?? 0));
+      orRefuse(
+        sensors.checkSpace(timed.filter(({ kind, ageMs }) => !isTooOld(kind, ageMs)).length),
+      );
 
       // Find each reading's sensor and room, and check that the caller may write there.
       const readings = timed.map((item) => {
@@ -81,24 +84,18 @@ export const readingOperations: readonly Operation[] = [
 
       // Start the sensors' drivers on this Pi, because a script can send its readings to any Pi.
       await pushed.open(readings.map(({ sensor }) => sensor));
-      const recent = readings.filter((reading) => !isLate(reading));
-      // `correctLate` validates and calibrates readings, without changing the sensors' current
-      // values.
-      const late = orRefuse(sensors.correctLate(readings.filter(isLate))).map((reading) => ({
-        ...reading,
-        atMs: nowMs - (reading.ageMs ?? 0),
-      }));
+      const push = (batch: typeof readings) =>
+        sensors.push(batch, (doors) => hasCapacityForDoors(context, doors));
 
-      // `push` validates the recent readings, then calls `saveLate`, and only then applies them. If
-      // either of the first two steps fails, none of the request's readings are stored.
-      const saveLate = () => {
-        if (late.length > 0) context.use(historyFeature).imports.late.add(late);
-      };
-      orRefuse(sensors.push(recent, (doors) => hasCapacityForDoors(context, doors), saveLate));
-      return {
-        accepted: recent.length + late.length,
-        ...(late.length > 0 && { late: late.length }),
-      };
+      try {
+        for (const reading of readings) checkAge(reading, nowMs);
+        orRefuse(push(readings));
+      } catch (error) {
+        // A leak must be reported even if it arrives together with a reading that is refused.
+        for (const leak of readings.filter(({ kind }) => kind === "leak")) push([leak]);
+        throw error;
+      }
+      return { accepted: readings.length };
     },
   }),
 ];
@@ -125,8 +122,18 @@ function parseBodyItem(written: v.InferOutput<typeof pushSchema>, nowMs: Millis)
   });
 }
 
-function isLate({ ageMs = 0 }: { readonly ageMs?: Millis }): boolean {
-  return ageMs > DELAY_MS_MAX;
+/** Throws `Refused` with the likely cause if a reading is too old. */
+function checkAge({ kind, at, ageMs = 0 }: SentMeasurement & { ageMs?: Millis }, nowMs: Millis) {
+  if (!isTooOld(kind, ageMs)) return;
+
+  const advice = WITHOUT_ZONE.test(String(at))
+    ? 'The time has no zone, so it was read as the local time of this Pi. For UTC, add "Z".'
+    : "If the reading is current, check both clocks.";
+  throw new Refused(
+    422,
+    `The reading of ${instant(nowMs - ageMs)} is more than 5 minutes old, because this Pi's time ` +
+      `is ${instant(nowMs)}. ${advice} To add past readings, use "watercooler history import".`,
+  );
 }
 
 function pushSensorCalled(idOrName: string, pushed: PushedSensors, caller: Caller): Device {

@@ -108,13 +108,7 @@ export const pushBody = v.pipe(
   v.examples([{ sensor: "desk", kind: "temperature", value: 21.5 }]),
 );
 
-export const pushedSchema = v.object({
-  accepted: wholeNumber,
-  late: optionalField(
-    wholeNumber,
-    "How many of the accepted readings were only added to the history.",
-  ),
-});
+export const pushedSchema = v.object({ accepted: wholeNumber });
 
 export function readingDocument(reading: ReadingView): ReadingDocument {
   const { room, kind: measuredKind } = reading;

@@ -7,11 +7,12 @@
 // A reading's `value` is 1 for wet and 0 for dry. `everyMs` is the expected time until the next
 // reading, and 0 marks the value as stale. `isCached` marks a stored value that is being repeated.
 
+import { DELAY_MS_MAX } from "#base/readings/measurement";
 import type { Reading } from "#base/readings/reading";
 import type { Millis } from "#base/time/time";
 import type { NodeContext } from "#mesh/node-context";
 import { compareTexts } from "#mesh/protocol/crdt/lattice";
-import { compareLeakStates, readingsIn } from "../devices/stored-readings.ts";
+import { compareLeakStates, readingsIn, writtenAt } from "../devices/stored-readings.ts";
 import { sampleTable } from "../devices/tables.ts";
 
 /** Finds a sensor's latest state, however stale it is, and the Pi that wrote it last. */
@@ -21,8 +22,9 @@ function findLeakState({ replica }: NodeContext, sensor: string) {
     const reading = entry && readingsIn(entry).find(({ kind }) => kind === "leak");
     if (entry === undefined || reading === undefined) return [];
 
-    const { value, changedMs = 0 } = reading;
-    return { origin, value, changedMs, stampMs: entry.stamp.wallMs };
+    const { value, changedMs = 0, heldMs = 0 } = reading;
+    const measuredMs = (reading.wallMs ?? writtenAt(entry, reading)) - heldMs;
+    return { origin, value, changedMs, measuredMs, stampMs: entry.stamp.wallMs };
   });
 
   // Sort by `changedMs`, with wet counting as later in a tie. Equal states are ordered by when they
@@ -34,6 +36,12 @@ function findLeakState({ replica }: NodeContext, sensor: string) {
       compareTexts(left.origin, right.origin),
   );
   return states.at(-1);
+}
+
+/** Returns the age of a sensor's latest state, or Infinity if it has none or a clock was wrong. */
+export function findLeakAge(context: NodeContext, sensor: string): Millis {
+  const ageMs = context.clock.wallMs() - (findLeakState(context, sensor)?.measuredMs ?? -Infinity);
+  return ageMs < -DELAY_MS_MAX ? Infinity : Math.max(0, ageMs);
 }
 
 /** Whether this Pi's entry has a sensor's latest state, and must therefore be kept. */
@@ -71,6 +79,7 @@ export function stampLeakState(context: NodeContext, reading: Reading): Millis {
   // The lowest possible stamp keeps this reading from replacing a later state.
   if (!mayChangeLeakState(reading)) return 0;
 
-  const nextMs = Math.max(Math.floor(context.clock.wallMs()), changedMs + 1);
+  const measuredMs = context.clock.wallMs() - (reading.ageMs ?? 0);
+  const nextMs = Math.max(Math.floor(measuredMs), changedMs + 1);
   return Math.min(nextMs, Number.MAX_SAFE_INTEGER);
 }

@@ -24,6 +24,7 @@ import {
   writtenAt,
 } from "../devices/stored-readings.ts";
 import { pushedTable, sampleTable } from "../devices/tables.ts";
+import { hasLatestLeakState } from "./leak-states.ts";
 import type { Sensors } from "./sensors.ts";
 
 export class PushedSensors implements Service {
@@ -111,9 +112,11 @@ export class PushedSensors implements Service {
     const superseded: StoredReading["kind"][] = [];
     for (const reading of readingsIn(ownRow.entry)) {
       const { kind } = reading;
+      if (kind === "leak" && hasLatestLeakState(context, sensorKey)) continue;
+
       const recentRows = otherRows.filter((row) => isAsRecentByAge(row, ownRow, reading));
       // Forget the last value, so that the script's next one is published even if it is the same.
-      if (recentRows.length > 0)
+      if (kind === "leak" || recentRows.length > 0)
         this.sensors.pushSensor(device.id)?.forget({ sensor: sensorKey, kind });
       if (recentRows.some(({ entry }) => isNewerByTimestamp(entry, ownRow.entry, reading)))
         superseded.push(kind);

@@ -25,6 +25,7 @@ import type { Devices } from "../devices/served-devices.ts";
 import { deviceOfSensor } from "../devices/shared/device-id.ts";
 import { deviceProblemTable, passwordTable, unreachedTable } from "../devices/tables.ts";
 import { faultOfRecord } from "../nodes/fault-record.ts";
+import { findLeakAge } from "./leak-states.ts";
 import { awaitedValues, lastSent } from "./sent-values.ts";
 import type { WifiDiscovery } from "./wireless/wifi-discovery.ts";
 
@@ -119,8 +120,6 @@ export class Sensors implements Service {
   push(
     readings: readonly PushedReading[],
     hasCapacityForDoors: (doors: readonly Pick<Passage, "room" | "sensor">[]) => boolean,
-    /** Runs after all checks. If it throws, no reading is used. */
-    beforeUse = () => {},
   ): Result<void, WriteRefusal> {
     const targets: (CheckedValue & { readonly target: PushSensor })[] = [];
     for (const [target, pushed] of groupBy(readings, ({ sensor }) => this.pushSensor(sensor))) {
@@ -137,35 +136,17 @@ export class Sensors implements Service {
       const { sensor, room = this.devices.roomOf(target.name) } = reading;
       return people === undefined ? [] : { sensor, room };
     });
+
+    // Unlike a current value, a passage adds to a total that has to be saved on the SD card.
+    const { storeFailure } = this.context.mesh;
+    if (doors.length > 0 && storeFailure) return err(explainWriteFailure(storeFailure));
     if (!hasCapacityForDoors(doors)) {
       const detail = "This Pi has reached its limit for door counters. Use another Pi.";
       return err({ status: 507, detail });
     }
 
-    beforeUse();
     for (const accepted of targets) accepted.target.push(accepted);
     return ok(undefined);
-  }
-
-  /** Checks and calibrates readings for the history, without any effect on their sensors. */
-  correctLate(
-    readings: readonly PushedReading[],
-  ): Result<(Reading & { room: string })[], WriteRefusal> {
-    const corrected: (Reading & { room: string })[] = [];
-    for (const [id, pushed] of groupBy(readings, ({ sensor }) => sensor)) {
-      const target = this.pushSensor(id);
-      if (target === undefined) return refuseBroken(id);
-
-      const values = this.removeOwnRoom(target, pushed);
-      const checked = values.ok ? target.correctLate(values.value) : values;
-      if (!checked.ok) return err({ status: 422, detail: checked.error });
-
-      const room = this.devices.roomOf(id);
-      corrected.push(
-        ...checked.value.map((reading) => ({ ...reading, room: reading.room ?? room })),
-      );
-    }
-    return ok(corrected);
   }
 
   /** Returns the push sensor with this ID, or undefined if it isn't open on this Pi. */
@@ -251,6 +232,7 @@ export class Sensors implements Service {
       lastFault,
       hasDevice,
       recall: (channel: Pick<Reading, "sensor" | "kind">) => lastSent(this.context, channel),
+      leakAgeMs: (sensorKey: string) => findLeakAge(this.context, sensorKey),
       awaited: awaitedValues(this.context, config.name),
     };
 
@@ -307,9 +289,7 @@ export class Sensors implements Service {
     return ok(pushed.map(({ room: _, ...value }) => value));
   }
 
-  /**
-   * Refuses if this node can't store `count` more readings, each of which may need its own entry.
-   */
+  /** Refuses if this node can't store `count` more readings, which may each need an entry. */
   checkSpace(count: number): Result<void, WriteRefusal> {
     const { mesh, replica, self } = this.context;
 
@@ -318,7 +298,7 @@ export class Sensors implements Service {
     // A clone has the same identity as another running node, and has stopped writing.
     if (mesh.isClone) return err(explainWriteFailure("clone"));
     if (mesh.isFull || filled > QUOTAS.measurements) return err(explainWriteFailure("too-many"));
-    return mesh.storeFailure ? err(explainWriteFailure(mesh.storeFailure)) : ok(undefined);
+    return ok(undefined);
   }
 }
 

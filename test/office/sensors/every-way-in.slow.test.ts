@@ -92,7 +92,7 @@ test("a local time is live if it is the current time in some zone", () => {
   }
 });
 
-test("a line with an old Unix time only goes into the history", async (context) => {
+test("a line with an old Unix time is refused", async (context) => {
   const { office } = await bluetoothOffice(context, 1);
   const [pi = assert.fail()] = office.pis;
   await pi.addDevices({ sensors: [{ id: "log", name: "log", room: "lab", platform: "push" }] });
@@ -104,7 +104,7 @@ test("a line with an old Unix time only goes into the history", async (context) 
 
     const piped = parseLine(line, { room: "lab", sensor: "log" }, nowMs);
     for (const body of [{ sensor: "log", line }, piped.ok && piped.value]) {
-      assert.deepEqual(await pi.call("POST /v1/readings", body), { accepted: 1, late: 1 }, line);
+      await assert.rejects(pi.call("POST /v1/readings", body), /history import/, line);
     }
   }
 });

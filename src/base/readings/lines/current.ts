@@ -2,7 +2,7 @@
 
 import { ok, type Result } from "../../result.ts";
 import type { Millis } from "../../time/time.ts";
-import { DELAY_MS_MAX, valueAndAge } from "../measurement.ts";
+import { isTooOld, valueAndAge } from "../measurement.ts";
 import { type LineError, refuse } from "./line-error.ts";
 import { type LineOptions, type LineReading, readLine } from "./read-line.ts";
 
@@ -16,8 +16,8 @@ export interface CurrentReading {
 }
 
 /**
- * Returns a line's readings in standard units. Drivers only report current values, so it fails if
- * the line's timestamp is older than `DELAY_MS_MAX`.
+ * Returns a line's readings in standard units. Drivers only report current values, so it leaves out
+ * those that are too old, and fails if none remain.
  */
 export function readCurrentLine(
   line: string,
@@ -33,8 +33,7 @@ export function readCurrentLine(
     if (!measured.ok) return refuse("line-bad-time");
 
     const { value, ageMs = 0 } = measured.value;
-    if (ageMs > DELAY_MS_MAX) return refuse("line-bad-time");
-    readings.push({ written, value: Number(value), ageMs });
+    if (!isTooOld(written.kind, ageMs)) readings.push({ written, value: Number(value), ageMs });
   }
-  return ok(readings);
+  return readings.length > 0 ? ok(readings) : refuse("line-bad-time");
 }

@@ -67,7 +67,7 @@ async function send(cli: Cli, words: readonly string[], options: GivenFields): P
     .catch(() => undefined);
   const name = displayRoomName(room ?? "", known);
   cli.report(
-    { sent: 1, late: 0, failed: 0 },
+    { sent: 1, failed: 0 },
     `Sent to "${name}": ${reading.value.map(describeReading).join(", ")}\n`,
   );
   return EXIT.done;
@@ -106,10 +106,9 @@ async function sendInput(cli: Cli, given: GivenFields): Promise<number> {
   return stream.counts.failed === 0 ? EXIT.done : EXIT.failed;
 }
 
-function describeCounts({ sent, late, failed }: ReadingStream["counts"]): string {
+function describeCounts({ sent, failed }: ReadingStream["counts"]): string {
   const sentences = [
     `Sent ${countOf(sent, "reading")}.`,
-    late > 0 && `${countOf(late, "older reading")} only went into the history.`,
     failed > 0 && `${countOf(failed, "reading")} couldn't be sent.`,
   ];
   return sentences.filter(Boolean).join(" ");

@@ -25,7 +25,7 @@ interface StreamDeps {
   readonly clock: Clock;
   readonly signal: AbortSignal;
   /** Sends all readings, or throws an ExitError. */
-  post(readings: readonly SentReading[]): Promise<{ readonly late?: number }>;
+  post(readings: readonly SentReading[]): Promise<unknown>;
   sleep(spanMs: Millis): Promise<unknown>;
   warn(message: string): void;
 }
@@ -38,8 +38,7 @@ interface Line {
 
 /** Sends lines in order. It reports and skips invalid lines, and retries temporary failures. */
 export class ReadingStream {
-  /** `late` counts the sent readings that were too old to be current, and went into the history. */
-  readonly counts = { sent: 0, late: 0, failed: 0 };
+  readonly counts = { sent: 0, failed: 0 };
   private isRetrying = false;
   private unauthorizedTries = 0;
 
@@ -112,8 +111,7 @@ export class ReadingStream {
 
   private async tryPost(lines: readonly Line[]): Promise<ExitError | undefined> {
     try {
-      const { late = 0 } = await this.deps.post(lines.map((line) => this.withTimestamp(line)));
-      this.counts.late += late;
+      await this.deps.post(lines.map((line) => this.withTimestamp(line)));
     } catch (error) {
       if (error instanceof ExitError) return error;
       throw error;

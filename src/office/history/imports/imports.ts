@@ -1,4 +1,4 @@
-// Imports add past readings to the history, either from a file or from a logger that sends late.
+// Imports add past readings from files to the history.
 //
 // They form a layer of their own beneath the measured readings. An import is a numbered list of
 // blocks that never change, and one row in `importTable` that says how many there are. The blocks
@@ -19,7 +19,6 @@ import { importTable } from "../tables.ts";
 import { BlockStore } from "./block-store.ts";
 import { ImportCopier } from "./copier.ts";
 import { ImportedCharts } from "./imported-charts.ts";
-import { LateReadings } from "./late-readings.ts";
 import { ImportUpload } from "./upload.ts";
 
 /** The limit for unfinished uploads. Interrupted ones never finish, so the oldest is dropped. */
@@ -30,7 +29,6 @@ const IDLE_CHECK_MS = 5 * MINUTE_MS;
 export class Imports {
   readonly charts: ImportedCharts;
   readonly copier: ImportCopier;
-  readonly late: LateReadings;
   /** The uploads that haven't been finished, by ID. */
   readonly uploads = new Map<string, ImportUpload>();
   private readonly store: BlockStore;
@@ -47,7 +45,6 @@ export class Imports {
     this.store = new BlockStore(context, file);
     this.charts = new ImportedCharts(context, this.store);
     this.copier = new ImportCopier(context, this.store, requests);
-    this.late = new LateReadings(context, this.store);
   }
 
   /** Begins the upload of a file, and returns the upload's ID. */

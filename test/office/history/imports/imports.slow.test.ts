@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
-import { instant } from "#feature/fields";
 import type { HistorySpaceDocument, ImportDocument } from "#office/history/schemas";
 import { type SendToPi, type UploadSeries, uploadImport } from "#office/history/shared/upload";
 import { SqliteHistory } from "#office/history/storage/file-sqlite";
+import { importTable } from "#office/history/tables";
 import { reportFeature } from "#office/report/feature";
 import { MemoryOffice, type MemoryPi } from "../../../support/memory-office.ts";
 import { ALL_HOURS } from "../../report/ask-report.ts";
@@ -212,40 +212,17 @@ test("an import that doesn't fit is refused as a whole", async (t) => {
   assert.equal(shorter.outcome, "imported");
 });
 
-test("a logger's late readings are calibrated, and reach every reader but no current value", async (t) => {
+test("the late readings that version 0.6.0 stored still reach every reader", async (t) => {
   const { office, lab, hall } = await startOffice(t);
-  const device = { platform: "push", name: "Climate", room: "lab", offsets: { temperature: -1 } };
-  await lab.call("PUT /v1/devices/climate", device);
-  const logger = await lab.createToken({ name: "Logger", role: "push", room: "lab" });
   const startMs = nowOf(lab);
   await pass(office, 3 * HOUR_MS);
-  const readingAt = (atMs: number, value: number) => ({
-    sensor: "climate",
-    kind: "temperature",
-    value,
-    at: instant(atMs),
-  });
-  const post = (...readings: object[]) =>
-    office.wait(hall.call("POST /v1/readings", readings, logger));
-
-  await assert.rejects(post(readingAt(startMs, 38.7), readingAt(nowOf(lab), 900)), { status: 422 });
-  await assert.rejects(post(readingAt(startMs - 900 * DAY_MS, 20)), /Check the sender's clock/);
-  assert.deepEqual(await listImports(hall), []);
-
-  assert.deepEqual(await post(readingAt(startMs, 38.7), readingAt(nowOf(lab), 22)), {
-    accepted: 2,
-    late: 1,
-  });
-  await post(readingAt(startMs + STEP_MS, 38.7));
+  await importInto(lab, [createSeries(startMs, startMs + 2 * STEP_MS, 37.7)]);
+  for (const { key, value } of importTable.rows(lab.context.replica)) {
+    const { digest: _, ...withoutDigest } = value;
+    importTable.set(lab.context, key, withoutDigest);
+  }
   await office.run(5 * SECOND_MS);
 
+  assert.equal((await listImports(hall))[0]?.source, "late-readings");
   for (const pi of office.pis) assert.deepEqual(await findReadersOfPeak(pi), Object.keys(READERS));
-  assert.deepEqual(
-    (await listImports(lab)).map(({ readings }) => readings),
-    [2],
-  );
-  assert.doesNotMatch(JSON.stringify(await lab.call("GET /v1/readings")), /"value":37/);
-
-  await lab.call("POST /v1/exclusions", { device: "climate", from: "-4h", to: "-1h" });
-  assert.deepEqual(await findReadersOfPeak(lab), []);
 });
