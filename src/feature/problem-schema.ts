@@ -6,8 +6,7 @@ import { PROBLEM_AUDIENCES, SEVERITIES } from "#base/problems/order";
 import { SUBJECT_KINDS } from "#base/problems/problem-types";
 import { described, list, nodeId, optionalField, word } from "./fields.ts";
 
-/** The schema of a `Problem` in API responses. */
-export const problemSchema = v.object({
+const singleProblem = v.object({
   id: described(
     v.string(),
     "The problem's ID. It is the same on all Pis for as long as the problem lasts.",
@@ -45,15 +44,20 @@ export const problemSchema = v.object({
       "fields that end in `_s` are in seconds.",
   ),
   diagnosis: v.exactOptional(diagnosisSchema),
-  cause: described(
-    v.string(),
-    "The ID of the problem that caused this problem. If there is no such problem, this is " +
-      "the same as `id`.",
-  ),
+  cause: described(v.string(), "The same as `id`. Within `effects`, it is the ID of the alert."),
   text: described(v.string(), "A description of the problem and how to fix it, in English."),
   reported_by: optionalField(
     list(nodeId),
     "The Pis that reported the problem, if it affects the whole office.",
   ),
   reported_by_names: optionalField(list(v.string()), "Their names, in the same order."),
+});
+
+/** The schema of a `Problem` in API responses. */
+export const problemSchema = v.object({
+  ...singleProblem.entries,
+  effects: optionalField(
+    list(singleProblem),
+    "The consequences of a current alert, such as a paused thermostat. They don't count as alerts.",
+  ),
 });

@@ -9,11 +9,11 @@ import { catalogueFiles } from "#catalogue-files";
 import { catalogueTexts } from "../support/catalogue-texts.ts";
 
 test("an inserted value that looks like a placeholder or a key is not expanded", () => {
-  const sentence = "{{sentence}} $t(mayBeOn) $& <b>";
+  const names = "{{names}} $t(unnamedPi) $& <b>";
 
-  const text = textsIn("pt", "problems")("mayBeOn", { sentence });
+  const text = textsIn("pt", "problems")("effects.affected_devices", { names });
 
-  assert.equal(text, `${sentence}. É possível que o aparelho ainda esteja ligado.`);
+  assert.equal(text, `O problema também afeta ${names}.`);
 });
 
 test('optionalText returns undefined for unknown names, even for ones like "constructor"', () => {

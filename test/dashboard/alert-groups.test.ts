@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { groupByCause, groupSimilar } from "#dashboard/problems/groups";
+import { groupSimilar } from "#dashboard/problems/groups";
 import type { AlertDocument } from "#office/alerts/schemas";
 import { ruleAlert } from "../support/rule-alerts.ts";
 
@@ -10,7 +10,7 @@ function measureGroups(difference: Partial<AlertDocument>): number[] {
     ...ruleAlert("Open a window.", room),
     ...(at >= 3 && difference),
   }));
-  return groupSimilar(groupByCause(alerts)).map(({ causes }) => causes.length);
+  return groupSimilar(alerts).map((group) => group.alerts.length);
 }
 
 test("alerts are only grouped if they agree in their rule, severity and silence", () => {

@@ -165,8 +165,7 @@ async function serveTroubledOffice(context: TestContext) {
 
   const alerts = pi.use(alertsFeature);
   const listed = [
-    lost,
-    roomProblem("library", fault("room-silent"), lost),
+    { ...lost, effects: [roomProblem("library", fault("room-silent"), lost)] },
     problemOf(fault("battery-low", { percent: 3 }), { subject, room: "kitchen" }),
     problemAt({ id: hall.host.id, name: "hall-pi", room: "hall" }, chat),
     ...alerts.list().filter(({ room }) => room !== "library"),
@@ -193,7 +192,6 @@ test("one tap leads from any view to the list of alerts, which says what to do a
     await openView(page, view);
     await badge.click();
     await waitForText(rows(page).first(), /library-pi is offline.*Check its power.*Warning/);
-    await waitForText(page.getByRole("list", { name: "Related alerts" }), /No data from/);
   }
 
   await waitForText(rows(page), /Thermometer.*Kitchen.*\(3%\)\. Replace it/);

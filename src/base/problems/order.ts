@@ -18,25 +18,21 @@ export function isFor(reader: ProblemAudience, problem: { audience: ProblemAudie
 
 interface Ranked {
   readonly id: string;
-  readonly cause: string;
   readonly severity: Severity;
   readonly audience: ProblemAudience;
 }
 
 /**
- * Lists each problem once: the worst first, then causes before their effects, then those that
- * affect the most people. The order is the same on all Pis.
+ * Lists each problem once: the worst first, then those that affect the most people. The order is
+ * the same on all Pis.
  */
 export function inOrder<T extends Ranked>(problems: readonly T[]): readonly T[] {
   // Reversing the list makes the first problem with each ID win.
   const byId = new Map(problems.toReversed().map((problem) => [problem.id, problem]));
 
-  // A problem that no other problem has caused has its own ID as its `cause`.
-  const causeRank = ({ id, cause }: Ranked) => (cause === id ? 0 : 1);
   return [...byId.values()].sort(
     (left, right) =>
       SEVERITIES.indexOf(left.severity) - SEVERITIES.indexOf(right.severity) ||
-      causeRank(left) - causeRank(right) ||
       PROBLEM_AUDIENCES.indexOf(left.audience) - PROBLEM_AUDIENCES.indexOf(right.audience) ||
       (left.id < right.id ? -1 : 1),
   );

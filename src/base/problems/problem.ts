@@ -29,6 +29,8 @@ export interface Problem extends Fault {
   readonly audience: ProblemAudience;
   /** The ID of the problem that caused this one. If there is none, it is this problem's own ID. */
   readonly cause: string;
+  /** The problems that this one has caused. Only a current alert has them. */
+  readonly effects?: readonly Problem[];
   /** The description of the problem, in English. */
   readonly text: string;
   /** The IDs of the Pis that detected the problem, if its subject is the whole office. */
@@ -63,6 +65,16 @@ export function problemOf(fault: Fault, place: ProblemPlace): Problem {
     cause: cause ?? id,
     text,
   };
+}
+
+/** Returns an alert followed by its effects, which may concern other rooms and devices. */
+export function withEffects(alert: Problem): readonly Problem[] {
+  return [alert, ...(alert.effects ?? [])];
+}
+
+/** Returns the keys of the rooms that an alert affects. An empty key stands for the office. */
+export function listRooms(alert: Problem): readonly string[] {
+  return [...new Set(withEffects(alert).map(({ room }) => room))];
 }
 
 /** Splits a result of `problemId` into its parts. Use it when only a problem's ID was stored. */

@@ -23,6 +23,15 @@ import { messageIn } from "./rule-message.ts";
 const DATE_FIGURES = ["day", "time", "office_time"];
 const DATE = /^(\d{4}-\d\d-\d\d)(?: (\d\d:\d\d) UTC)?$/;
 
+/** The figures that describe consequences. Each is either a flag or a list of names. */
+const EFFECT_FIGURES = [
+  "may_be_on",
+  "devices_maybe_on",
+  "thermostat_paused",
+  "paused_rooms",
+  "affected_devices",
+] as const;
+
 /** The figure `service` holds the key of a chat service. */
 const CHAT_NAMES = new Map<unknown, string>([
   ["slack", "Slack"],
@@ -87,7 +96,16 @@ export function problemSentence(
     count: typeof count === "number" ? count : Number.NaN,
     missingInterpolationHandler: () => "?",
   });
-  return figures.may_be_on === 1 ? t("mayBeOn", { sentence: withoutFullStop(sentence) }) : sentence;
+  return appendEffects(sentence, figures, language);
+}
+
+/** Adds a sentence for each consequence of a problem, such as a paused thermostat. */
+export function appendEffects(sentence: string, figures: Figures, language: LanguageCode): string {
+  const t = textsIn(language, "problems");
+  const effects = EFFECT_FIGURES.filter((name) => figures[name]).map((name) =>
+    t(`effects.${name}`, { names: figures[name] }),
+  );
+  return effects.length === 0 ? sentence : `${withoutFullStop(sentence)}. ${effects.join(" ")}`;
 }
 
 /** Returns a rule's message (`say`). For a warning or a critical alert, it adds the reading. */

@@ -13,7 +13,7 @@ export function ProblemNotes({ problems }: { problems: ProblemList }) {
   return problems.length > 0 ? <Sentences problems={problems} /> : null;
 }
 
-/** Lists the problems of several Pis or devices, as on a room's page, grouped by their cause. */
+/** Lists the problems of several Pis or devices, as on a room's page. */
 export function ProblemPanel({ problems }: { problems: ProblemList }) {
   return problems.length > 0 ? <Rows problems={problems} /> : null;
 }

@@ -1,10 +1,7 @@
 // The Alerts page, and the shorter lists of problems that other pages load through notes.tsx.
 //
-// Problems are grouped in two steps (see groups.ts). A `Cause` is a problem together with its
-// effects, such as an offline Pi and its stale readings. A `ProblemGroup` is one row of the table,
-// with either a single cause or many similar ones, such as twelve low batteries.
+// A `ProblemGroup` is one row of the table, with either a single alert or many similar ones.
 
-import type { ComponentChildren } from "preact";
 import { lazy } from "../parts/lazy.tsx";
 import "./problems.css";
 import { useState } from "preact/hooks";
@@ -12,6 +9,7 @@ import { optionalText } from "#base/language/optional-text";
 import { SEVERITIES } from "#base/problems/order";
 import type { Problem } from "#base/problems/problem";
 import { rulesOf } from "#base/problems/problem-types";
+import { shortenList } from "#base/text/shorten-list";
 import { useQuery } from "../browser/address.ts";
 import {
   deviceHref,
@@ -33,14 +31,7 @@ import { roomName } from "../texts/format.ts";
 import { type Locale, useLocale } from "../texts/locale.ts";
 import { SeverityIcon, sentenceOf, withUnbrokenUnits } from "./alert-parts.tsx";
 import { AlertStatus } from "./alert-status.tsx";
-import {
-  type Cause,
-  groupByCause,
-  groupSimilar,
-  type ProblemGroup,
-  problemsIn,
-  toSingleGroup,
-} from "./groups.ts";
+import { groupSimilar, type ProblemGroup, toSingleGroup } from "./groups.ts";
 import { LearnMore } from "./learn-more.tsx";
 import { PastAlerts } from "./past-alerts.tsx";
 import { type ProblemList, titleOf, useProblems } from "./reader-problems.ts";
@@ -58,8 +49,7 @@ export function ProblemsView({ office }: { readonly office: LiveOffice }) {
   const [unfolded, setUnfolded] = useState<readonly string[]>([]);
 
   // Don't group search results, so that no match is hidden inside a collapsed group.
-  const causes = groupByCause(all);
-  const rows = useQuery().get("q") ? causes.map(toSingleGroup) : groupSimilar(causes);
+  const rows = useQuery().get("q") ? all.map(toSingleGroup) : groupSimilar(all);
   const options = severityOptions(all, locale);
 
   const nameCell = (group: ProblemGroup) => {
@@ -70,7 +60,7 @@ export function ProblemsView({ office }: { readonly office: LiveOffice }) {
     return (
       <div class="alert-name">
         <SeverityIcon severity={first.severity} />
-        {group.causes.length === 1 ? (
+        {group.alerts.length === 1 ? (
           <a href={hrefOf(first)}>{titleOf(first, locale)}</a>
         ) : (
           <button type="button" aria-expanded={isOpen} onClick={toggle}>
@@ -81,12 +71,8 @@ export function ProblemsView({ office }: { readonly office: LiveOffice }) {
     );
   };
 
-  const details = ({ key, causes: members }: ProblemGroup) => {
-    if (members.length > 1) return unfolded.includes(key) && <GroupMembers causes={members} />;
-
-    const effects = members[0]?.effects ?? [];
-    return effects.length > 0 && <Effects effects={effects} />;
-  };
+  const details = ({ key, alerts }: ProblemGroup) =>
+    unfolded.includes(key) && <GroupMembers alerts={alerts} />;
 
   const columns: readonly Column<ProblemGroup>[] = [
     {
@@ -109,7 +95,7 @@ export function ProblemsView({ office }: { readonly office: LiveOffice }) {
           <p class="alert-sentence">
             {withUnbrokenUnits(describeRemedy(group, locale))} <LearnMore type={group.first.type} />
           </p>
-          <AlertStatus alerts={group.causes.map(({ problem }) => problem)} />
+          <AlertStatus alerts={group.alerts} />
         </>
       ),
     },
@@ -135,9 +121,7 @@ export function ProblemsView({ office }: { readonly office: LiveOffice }) {
           details={details}
           counted={options}
           searchText={(group) =>
-            problemsIn(group)
-              .map((problem) => searchText(problem, locale))
-              .join(" ")
+            group.alerts.map((problem) => searchText(problem, locale)).join(" ")
           }
           searchLabel={t("alerts.filter")}
           empty={<EmptyState icon="fine" title={t("noProblems")} />}
@@ -166,8 +150,7 @@ function severityOptions(problems: ProblemList, { t }: Locale): CountedOption<Pr
       value: severity,
       title: t(`alerts.counts.${severity}`),
       count: problems.filter((problem) => problem.severity === severity).length,
-      matches: (group: ProblemGroup) =>
-        problemsIn(group).some((problem) => problem.severity === severity),
+      matches: (group: ProblemGroup) => group.first.severity === severity,
     })),
   ];
 }
@@ -179,7 +162,7 @@ function severityOptions(problems: ProblemList, { t }: Locale): CountedOption<Pr
 function SeverityCell({ group }: { group: ProblemGroup }) {
   const { t } = useLocale();
   const { severity } = group.first;
-  const count = problemsIn(group).length;
+  const count = group.alerts.length;
   return (
     <span class={`severity is-${severity}`}>
       {t(`alerts.severities.${severity}`)}{" "}
@@ -188,65 +171,37 @@ function SeverityCell({ group }: { group: ProblemGroup }) {
   );
 }
 
-/** A short list for the page of a room: one row for each cause, with its effects below it. */
+/** A short list for the page of a room. */
 export function Rows({ problems }: { problems: ProblemList }) {
   return (
     <ul class="panel problems">
-      {groupByCause(problems).map((cause) => (
-        <li key={cause.problem.id}>
-          <SeverityIcon severity={cause.problem.severity} />
-          <Entry {...cause} />
+      {problems.map((problem) => (
+        <li key={problem.id}>
+          <SeverityIcon severity={problem.severity} />
+          <Entry problem={problem} />
         </li>
       ))}
     </ul>
   );
 }
 
-function GroupMembers({ causes }: { causes: readonly Cause[] }) {
+function GroupMembers({ alerts }: { alerts: ProblemList }) {
   return (
     <ul class="sub-alerts">
-      {causes.map((cause) => (
-        <li key={cause.problem.id}>
-          <Entry {...cause} />
+      {alerts.map((problem) => (
+        <li key={problem.id}>
+          <Entry problem={problem} />
         </li>
       ))}
     </ul>
   );
 }
 
-/**
- * Lists the effects of a problem. Similar effects are grouped too, because one failed MQTT broker
- * can affect hundreds of devices.
- */
-function Effects({ effects }: { effects: ProblemList }) {
-  const locale = useLocale();
-  const groups = groupSimilar(effects.map((problem) => ({ problem, effects: [] })));
-  return (
-    <ul class="sub-alerts" aria-label={locale.t("effects")}>
-      {groups.map((group) => (
-        <li key={group.key}>
-          {group.causes.length === 1 ? (
-            <Entry problem={group.first} effects={[]}>
-              <SeverityIcon severity={group.first.severity} />
-            </Entry>
-          ) : (
-            <details>
-              <summary>{groupTitle(group, locale)}</summary>
-              <GroupMembers causes={group.causes} />
-            </details>
-          )}
-        </li>
-      ))}
-    </ul>
-  );
-}
-
-function Entry({ problem, effects, children: icon }: Cause & { children?: ComponentChildren }) {
+function Entry({ problem }: { problem: ProblemList[number] }) {
   const locale = useLocale();
   return (
     <div>
       <div class="alert-entry">
-        {icon}
         <a href={hrefOf(problem)}>{titleOf(problem, locale)}</a>
         <span> {placeOf(problem)} </span>
         <p class="alert-sentence">
@@ -254,7 +209,6 @@ function Entry({ problem, effects, children: icon }: Cause & { children?: Compon
         </p>
       </div>
       <AlertStatus alerts={[problem]} />
-      {effects.length > 0 && <Effects effects={effects} />}
     </div>
   );
 }
@@ -277,7 +231,7 @@ export function Sentences({ problems }: { problems: ProblemList }) {
 }
 
 /** Returns the title of a row, such as "12 devices have a low battery". */
-function groupTitle({ first, causes: { length: count } }: ProblemGroup, locale: Locale): string {
+function groupTitle({ first, alerts: { length: count } }: ProblemGroup, locale: Locale): string {
   const title = titleOf(first, locale);
   if (count === 1) return title;
 
@@ -288,13 +242,13 @@ function groupTitle({ first, causes: { length: count } }: ProblemGroup, locale: 
 /**
  * Returns the advice for a row. If no text fits the whole group, the first serves as an example.
  */
-function describeRemedy({ first, causes }: ProblemGroup, locale: Locale): string {
+function describeRemedy({ first, alerts }: ProblemGroup, locale: Locale): string {
   const sentence = sentenceOf(first, locale);
-  if (causes.length === 1) return sentence;
+  if (alerts.length === 1) return sentence;
 
   const forAll = optionalText(locale.t, "alerts.remedyForAll", first.type);
   if (forAll !== undefined) return forAll;
-  if (causes.every(({ problem }) => sentenceOf(problem, locale) === sentence)) return sentence;
+  if (alerts.every((problem) => sentenceOf(problem, locale) === sentence)) return sentence;
   return locale.t("alerts.example", { name: first.subject.name, sentence });
 }
 
@@ -303,25 +257,16 @@ function describeRemedy({ first, causes }: ProblemGroup, locale: Locale): string
  * returns the Pis that reported the problem, or "" if there are none.
  */
 function placeOf({ subject, room, reported_by_names: pis = [] }: Problem): string {
-  return room !== "" && subject.id !== room ? roomName(room) : pisText(pis);
+  return room !== "" && subject.id !== room ? roomName(room) : shortenList(pis);
 }
 
-function placesOf({ causes }: ProblemGroup): string {
-  const places = causes.map(({ problem }) => placeOf(problem) || roomName(problem.room));
-  return pisText([...new Set(places)].filter(Boolean));
+function placesOf({ alerts }: ProblemGroup): string {
+  const places = alerts.map((problem) => placeOf(problem) || roomName(problem.room));
+  return shortenList([...new Set(places)].filter(Boolean));
 }
 
 function searchText(problem: Problem, locale: Locale): string {
   return `${titleOf(problem, locale)} ${placeOf(problem)} ${sentenceOf(problem, locale)}`;
-}
-
-/** Any names beyond this number are only counted. */
-const NAMES_MAX = 3;
-
-/** Joins the first few names of Pis or rooms, and counts the rest, as in "hall, lab, lobby +2". */
-export function pisText(names: readonly string[]): string {
-  const more = names.length > NAMES_MAX ? ` +${names.length - NAMES_MAX}` : "";
-  return names.slice(0, NAMES_MAX).join(", ") + more;
 }
 
 /** Returns the link to the page where someone can fix the problem, or learn more about it. */

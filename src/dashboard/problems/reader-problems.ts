@@ -9,7 +9,7 @@ import { groupBy } from "#base/group-by";
 import { optionalText } from "#base/language/optional-text";
 import { isOfType } from "#base/problems/fault";
 import { inOrder, isFor, type ProblemAudience } from "#base/problems/order";
-import type { Problem, ProblemSubject } from "#base/problems/problem";
+import { listRooms, type Problem, type ProblemSubject, withEffects } from "#base/problems/problem";
 import { messageIn } from "#base/problems/rule-message";
 import { withoutFullStop } from "#base/problems/sentence";
 import { isBooleanKind, isKind } from "#base/readings/kind";
@@ -37,11 +37,20 @@ const NONE: ProblemList = [];
 
 function problemsFor(reader: ProblemAudience, problems: ProblemList): ReaderProblems {
   const all = inOrder(problems.filter((problem) => isFor(reader, problem)));
-  const byRoom = groupBy(all, ({ room }) => room);
-  const bySubject = groupBy(all, ({ subject }) => `${subject.kind}/${subject.id}`);
+  const byRoom = groupBy(
+    all.flatMap((alert) => listRooms(alert).map((room) => ({ room, alert }))),
+    ({ room }) => room,
+  );
+  const inRooms = new Map(
+    [...byRoom].map(([room, found]) => [room, found.map(({ alert }) => alert)]),
+  );
+
+  // A device's own page says how the device is affected, even if the cause lies elsewhere.
+  const parts = all.flatMap((alert) => withEffects(alert).map((part) => ({ ...alert, ...part })));
+  const bySubject = groupBy(parts, ({ subject }) => `${subject.kind}/${subject.id}`);
   return {
     all,
-    inRoom: (room) => byRoom.get(room) ?? NONE,
+    inRoom: (room) => inRooms.get(room) ?? NONE,
     about: (kind, id) => bySubject.get(`${kind}/${id}`) ?? NONE,
   };
 }
@@ -89,19 +98,14 @@ function writeMessage(alert: Problem, { settings, format }: Locale): string {
 }
 
 /**
- * Returns the titles of the problems, with causes before effects. Several problems of one type
- * share a title, such as "2 Pis are offline".
+ * Returns the titles of the problems. Several problems of one type share a title, such as
+ * "2 Pis are offline".
  */
 export function titlesOf(problems: ProblemList, locale: Locale): readonly string[] {
-  // A problem that nothing else has caused has its own ID in `cause`.
-  const causes = problems.filter(({ id, cause }) => id === cause);
-  const effects = problems.filter(({ id, cause }) => id !== cause);
-  const titles = [...groupBy([...causes, ...effects], ({ type }) => type)].flatMap(
-    ([type, similar]) => {
-      const count = similar.length;
-      const sharedTitle = count > 1 && optionalText(locale.t, "severalProblems", type, { count });
-      return sharedTitle || similar.map((problem) => titleOf(problem, locale));
-    },
-  );
+  const titles = [...groupBy(problems, ({ type }) => type)].flatMap(([type, similar]) => {
+    const count = similar.length;
+    const sharedTitle = count > 1 && optionalText(locale.t, "severalProblems", type, { count });
+    return sharedTitle || similar.map((problem) => titleOf(problem, locale));
+  });
   return [...new Set(titles)];
 }

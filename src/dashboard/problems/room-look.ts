@@ -2,7 +2,7 @@
 // rooms. A room's "look" is the main reason why it is highlighted.
 
 import { isOfType } from "#base/problems/fault";
-import type { Problem } from "#base/problems/problem";
+import { type Problem, withEffects } from "#base/problems/problem";
 import type { Discomfort } from "#config/shared/comfort-range";
 import type { RoomDocument } from "#office/rooms/schemas";
 
@@ -17,7 +17,8 @@ export function decideRoomLook(
   room: RoomDocument,
   problems: readonly Problem[],
 ): RoomLook | undefined {
-  if (problems.some((problem) => isOfType(problem, "room-silent"))) return "silent";
+  const own = problems.flatMap(withEffects).filter((problem) => problem.room === room.room);
+  if (own.some((problem) => isOfType(problem, "room-silent"))) return "silent";
   return room.out_of_range[0] ?? (problems.some(isSerious) ? "other" : undefined);
 }
 

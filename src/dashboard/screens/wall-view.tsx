@@ -5,6 +5,7 @@
 import { useHidesPeople } from "../connection/user.ts";
 import "./wall.css";
 import { useEffect, useState } from "preact/hooks";
+import { listRooms } from "#base/problems/problem";
 import type { RoomDocument } from "#office/rooms/schemas";
 import { lastingUrl } from "#office/status/shared/lasting-url";
 import { nodeNowMs } from "../browser/node-clock.ts";
@@ -98,7 +99,7 @@ export function WallView({ office, connection }: ScreenProps) {
     (problem) =>
       FLOOR === null ||
       problem.room === "" ||
-      shownOffice.rooms.has(problem.room) ||
+      listRooms(problem).some((room) => shownOffice.rooms.has(room)) ||
       isCritical(problem),
   );
   const isDimmed = useNight(rooms) && !problems.some(isCritical);

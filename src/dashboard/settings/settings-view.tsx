@@ -7,6 +7,7 @@ import "./settings.css";
 import { useMemo } from "preact/hooks";
 import type { SettingsPage } from "#base/problems/problem-types";
 import { rulesOf } from "#base/problems/problem-types";
+import { shortenList } from "#base/text/shorten-list";
 import {
   isIntegrationSetting,
   SETTINGS_PAGES,
@@ -23,7 +24,6 @@ import { SecondaryButton, submitting } from "../parts/controls.tsx";
 import { PageTitle } from "../parts/layout.tsx";
 import { sentenceOf } from "../problems/alert-parts.tsx";
 import { LearnMore } from "../problems/learn-more.tsx";
-import { pisText } from "../problems/problems-view.tsx";
 import { useProblems } from "../problems/reader-problems.ts";
 import { roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
@@ -187,7 +187,7 @@ function SaveBar({ page, settings }: PageProps) {
         )}
         {problems.map((problem) => (
           <p class="mistake" key={problem.id}>
-            {pisText(problem.reported_by_names ?? [])}: {sentenceOf(problem, locale)}{" "}
+            {shortenList(problem.reported_by_names ?? [])}: {sentenceOf(problem, locale)}{" "}
             <LearnMore type={problem.type} />
           </p>
         ))}

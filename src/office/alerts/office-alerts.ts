@@ -8,9 +8,8 @@
 import { groupBy } from "#base/group-by";
 import type { Audience } from "#base/problems/audience";
 import { isOfType } from "#base/problems/fault";
-import { inOrder, type Severity } from "#base/problems/order";
+import type { Severity } from "#base/problems/order";
 import type { Problem } from "#base/problems/problem";
-import { spoilsValues } from "#base/problems/problem-types";
 import type { MetricScope } from "#base/service";
 import { gauge, type Metric, type Service } from "#base/service";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
@@ -25,8 +24,9 @@ import type { RoomView } from "../rooms/views.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
 import { roomProblems } from "../thermostats/room-problems.ts";
+import { Causes } from "./causes.ts";
 import { withNames } from "./figure-names.ts";
-import { resolvedEpisodes } from "./history/episodes.ts";
+import { openEpisodes, resolvedEpisodes } from "./history/episodes.ts";
 import { AlertRecorder } from "./history/recorder.ts";
 import { RuleWatch } from "./rules/rule-watch.ts";
 import type { AlertDocument } from "./schemas.ts";
@@ -43,6 +43,7 @@ const RECENT_MS = 2 * MINUTE_MS;
 export class Alerts implements Service {
   /** Holds back faults until they have lasted long enough to deserve an alert. */
   private readonly transientFaults = new TransientFaults();
+  private readonly causes = new Causes((id) => openEpisodes(this.context.replica).has(id));
   /** The office's settings at the last poll. */
   private settings: object | undefined;
   private readonly rules: RuleWatch;
@@ -157,7 +158,7 @@ export class Alerts implements Service {
     return alerts.map((alert) => ({
       ...alert,
       started_at: instant(this.recorder.findStartMs(alert)),
-      silenced_until: (silences.get(alert.id) ?? silences.get(alert.cause))?.until ?? null,
+      silenced_until: silences.get(alert.id)?.until ?? null,
     }));
   }
 
@@ -172,11 +173,8 @@ export class Alerts implements Service {
       ...transientFaults.lastingInRooms(found, listed, context.clock.monotonicMs()),
     ];
 
-    // `inOrder` removes duplicates and sorts. It runs twice, because the order depends on the
-    // causes.
-    const alerts = inOrder(withKnownCauses(inOrder(all))).map((problem) =>
-      withNames(problem, context),
-    );
+    const named = all.map((problem) => withNames(problem, context));
+    const alerts = this.causes.fold(named, context.clock.monotonicMs());
     this.recorder.note(alerts);
     return alerts;
   }
@@ -222,8 +220,12 @@ export class Alerts implements Service {
     const state = subjectState(this.context, kind, id);
     if (state === undefined) return undefined;
 
-    const isHeldBack = (type: string) => this.transientFaults.isHeldBack(`${kind}/${id}/${type}`);
-    return { ...state, canTell: (type) => state.canTell(type) && !isHeldBack(type) };
+    const isHidden = (alert: string) =>
+      this.transientFaults.isHeldBack(alert) || this.causes.isEffect(alert);
+    return {
+      ...state,
+      canTell: (type) => state.canTell(type) && !isHidden(`${kind}/${id}/${type}`),
+    };
   }
 
   metrics(_scope: MetricScope, reader: Audience): readonly Metric[] {
@@ -247,25 +249,4 @@ export class Alerts implements Service {
       ),
     ];
   }
-}
-
-/**
- * Sets each problem's `cause` to its root cause, or to its own ID if it has none.
- *
- * Only a listed problem that makes readings unusable counts as a cause. Otherwise, a low battery
- * that was announced weeks ago would hide a new alert about a stale reading.
- */
-function withKnownCauses(problems: readonly Problem[]): readonly Problem[] {
-  const causes = new Map(problems.map(({ id, cause }) => [id, cause]));
-  const validCauseIds = new Set(problems.filter(spoilsValues).map(({ id }) => id));
-  const rootOf = (id: string) => {
-    // The loop also visits the causes that it adds. Using a set makes it stop at a cycle.
-    const chain = new Set([id]);
-    for (const link of chain) {
-      const cause = causes.get(link);
-      if (cause !== undefined && validCauseIds.has(cause)) chain.add(cause);
-    }
-    return [...chain].at(-1) ?? id;
-  };
-  return problems.map((problem) => ({ ...problem, cause: rootOf(problem.id) }));
 }

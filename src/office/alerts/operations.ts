@@ -3,6 +3,7 @@
 
 import * as v from "valibot";
 import { cutToBytes } from "#base/bytes/bytes";
+import { listRooms } from "#base/problems/problem";
 import { itemGone } from "#base/problems/refusals";
 import { parseDuration } from "#base/time/duration";
 import { audienceOf } from "#feature/caller";
@@ -10,7 +11,7 @@ import type { FeatureContext } from "#feature/feature";
 import { described, instant, list, textParameter } from "#feature/fields";
 import { listOperations } from "#feature/list-operations";
 import { type Operation, operation, Refused } from "#feature/operation";
-import { placeFilter } from "#feature/place-filter";
+import { filterByRooms, placeFilter } from "#feature/place-filter";
 import { nodesFeature } from "../nodes/feature.ts";
 import { filterByPeriod } from "../settings/period.ts";
 import { resolvedEpisodes } from "./history/episodes.ts";
@@ -41,7 +42,7 @@ export const alertOperations: readonly Operation<Alerts>[] = [
     path: "/v1/alerts",
     summary: "List the current alerts, most severe first",
     schema: alertSchema,
-    filters: [placeFilter],
+    filters: [filterByRooms(listRooms)],
     item: { summary: "Get an alert", field: "id", example: EXAMPLE_ALERT },
     read: ({ caller }, alerts: Alerts) =>
       alerts.listNow().filter((alert) => isShownTo(audienceOf(caller), alert)),

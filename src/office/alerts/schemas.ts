@@ -18,7 +18,7 @@ export const alertSchema = v.object({
   started_at: startedAt,
   silenced_until: described(
     v.nullable(time),
-    "When the alert's silence ends, or null if neither the alert nor its cause is silenced.",
+    "When the alert's silence ends, or null if the alert isn't silenced.",
   ),
 });
 export type AlertDocument = v.InferOutput<typeof alertSchema>;

@@ -161,7 +161,7 @@ test("a Pi reports which Pis have an old version or can't read newer data", asyn
   ]);
 });
 
-test("a room's problems name the offline Pi with its only thermometer as their cause", async (context) => {
+test("a room's problems are part of the alert of the offline Pi with its only thermometer", async (context) => {
   const heater = "actuators: [{ name: heater, platform: simulated_switch, kind: heating }]";
   const { office, lab, hall } = await threePis(context, heater);
   hall.measure(18, { room: "lab" });
@@ -174,8 +174,10 @@ test("a room's problems name the offline Pi with its only thermometer as their c
   hall.kill();
   await office.run(MINUTE_MS);
   const alerts = await alertsAt(lab);
-  const effects = alerts.filter(({ id, cause }) => cause !== id && cause === alerts[0]?.id);
-  assert.equal(alerts[0]?.type, "pi-offline");
+  const { effects = [], text = "" } = alerts[0] ?? {};
+  assert.deepEqual(await summariseAlerts(lab), ["hall-pi: pi-offline"]);
+  assert.match(text, /the thermostat is paused in Lab/);
+  assert.deepEqual(await lab.call("GET /v1/alerts?room=lab"), alerts);
   assert.deepEqual(
     effects.map(({ type }) => type),
     ["thermostat-paused", "reading-stale"],

@@ -193,7 +193,7 @@ test("an alert is raised when a Zigbee sensor's broker, announcement or gateway 
 
   const refuse = () => office.pis.map((pi) => broker.refused.add(pi));
   const accept = () => broker.refused.clear();
-  await comesAndGoes(["broker-unreachable", "device-without-broker"], refuse, accept);
+  await comesAndGoes(["broker-unreachable"], refuse, accept);
 });
 
 test("an alert is raised while a calendar's server fails", async (context) => {

@@ -309,7 +309,8 @@ test("only infrared devices are reported as left on when their Pi goes offline",
   const { office, lab, desk } = await labAndDesk(context, [HEATER, ac]);
   const leftOn = async () =>
     (await alertsAt(desk))
-      .filter((alert) => isOfType(alert, "device-left-on"))
+      .flatMap(({ effects = [] }) => effects)
+      .filter((effect) => isOfType(effect, "device-left-on"))
       .map(({ subject }) => subject.name);
 
   for (const { name } of [HEATER, ac]) {

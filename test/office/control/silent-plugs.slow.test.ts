@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import "#firmware-bridge/mqtt/switch";
-import type { Problem } from "#base/problems/problem";
+import { type Problem, withEffects } from "#base/problems/problem";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { ActuatorDocument } from "#office/control/schemas";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
@@ -21,7 +21,7 @@ const PLUGS = {
   "another discovered plug": { platform: "mqtt_switch", discovery_id: "box", entity: "relay" },
   "a plug with a state topic": { platform: "mqtt", topic: `${TOPIC}/set`, state_topic: TOPIC },
 };
-const MAY_BE_ON = textPattern("problems", "mayBeOn");
+const MAY_BE_ON = textPattern("problems", "effects.may_be_on");
 
 /** A cold lab, whose heater has just confirmed that it is on. */
 async function heatedLab(context: TestContext, settings: object) {
@@ -55,8 +55,9 @@ async function heatedLab(context: TestContext, settings: object) {
     const [actuator] = await desk.call<ActuatorDocument[]>("GET /v1/actuators");
     const { action } = await desk.call<ThermostatDocument>("GET /v1/thermostats/lab");
     const alerts = await desk.call<Problem[]>("GET /v1/alerts");
-    const alert = alerts.find(({ subject }) => subject.id === "heater");
-    assert.equal(actuator?.problem, alert?.text);
+    const own = alerts.flatMap(withEffects).find(({ subject }) => subject.id === "heater");
+    const alert = alerts.find(({ id }) => id === own?.cause);
+    assert.equal(actuator?.problem, own?.text);
     return { brief: `${actuator?.state}, ${action}, ${alert?.type}`, alert };
   };
 
@@ -137,8 +138,8 @@ test("a plug is reported as possibly on when its broker fails", async (context) 
   const { office, shownAfter } = await heatedLab(context, PLUGS["a Zigbee plug"]);
   for (const pi of office.pis) office.broker.refused.add(pi);
   const { brief, alert } = await shownAfter(MINUTE_MS, 28);
-  assert.equal(brief, "null, heating, device-without-broker");
-  assert.match(alert?.text ?? "", MAY_BE_ON);
+  assert.equal(brief, "null, heating, broker-unreachable");
+  assert.match(alert?.text ?? "", textPattern("problems", "effects.devices_maybe_on"));
 });
 
 test("an unreachable Wi-Fi plug is reported as possibly on until its own timer has run out", async (context) => {

@@ -31,7 +31,7 @@ async function scriptOffice(context: TestContext) {
   return { office, lab, hall, send, problems, passQuietly, isStale };
 }
 
-const SILENT = ["room-silent", "sensor-without-values"];
+const SILENT = ["sensor-without-values"];
 
 test("readings entered by hand go stale without raising a problem, even after a restart", async (context) => {
   const { lab, send, passQuietly, isStale } = await scriptOffice(context);

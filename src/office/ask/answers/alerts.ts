@@ -7,7 +7,7 @@
 import { textsIn } from "#base/language/translate";
 import { isOfType } from "#base/problems/fault";
 import type { Problem } from "#base/problems/problem";
-import { problemSentence, withoutFullStop } from "#base/problems/sentence";
+import { appendEffects, problemSentence, withoutFullStop } from "#base/problems/sentence";
 import type { AskView } from "../view.ts";
 import { type AnswerLine, capitalized, firstLines, type Lines, type Phrasing } from "./phrasing.ts";
 
@@ -57,7 +57,7 @@ function problemLine(view: AskView, phrasing: Phrasing, problem: Problem): Answe
     const offline = offlineLine(phrasing, pi);
     // The line already says that the Pi is offline, so only the remedy is added.
     const remedy = isOfType(problem, "pi-offline")
-      ? textsIn(language, "problems")("checkOfflinePi")
+      ? appendEffects(textsIn(language, "problems")("checkOfflinePi"), problem.figures, language)
       : `${capitalized(detail)}.`;
     return { ...offline, text: `${offline.text} ${remedy}` };
   }

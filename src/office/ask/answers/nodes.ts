@@ -2,6 +2,7 @@
 // working?".
 
 import { isOfType } from "#base/problems/fault";
+import { listRooms } from "#base/problems/problem";
 import { isWithin, type Where } from "../intent.ts";
 import type { AskView } from "../view.ts";
 import { offlineLine, problemLines } from "./alerts.ts";
@@ -19,7 +20,9 @@ export const answerNodes: Answering<"nodes"> = (view, phrasing, { where, kind, a
     return [noSensor(view, phrasing, where.scope === "rooms" ? askedRooms : [], kind)];
   }
 
-  const alerts = view.problems.filter(({ room }) => isWithin(where, room));
+  const alerts = view.problems.filter((alert) =>
+    listRooms(alert).some((room) => isWithin(where, room)),
+  );
   // A suggestion such as "Open a window" isn't a failure, so it comes last.
   const suggested = alerts.filter((alert) => alert.severity === "info" && isOfType(alert, "rule"));
   const suggestions = problemLines(view, phrasing, suggested);

@@ -8,6 +8,7 @@
 // example, the name of a floor or building has the tag "place", and "the" has the tag "filler".
 // `is(term, ...tags)` checks whether a term has any of the tags.
 
+import { withEffects } from "#base/problems/problem";
 import { wordsOf } from "#base/text/words";
 import { LANGUAGES } from "../languages/all.ts";
 import { phrasesOf } from "../languages/language.ts";
@@ -71,7 +72,7 @@ export function restrictToScope(view: AskView, scope: Scope): AskView {
     ...view,
     rooms: view.rooms.filter(isInScope),
     nodes: view.nodes.filter(isInScope),
-    problems: view.problems.filter(isInScope),
+    problems: view.problems.filter((alert) => withEffects(alert).some(isInScope)),
     actuators: view.actuators.filter(isInScope),
     targets: view.targets.filter(isInScope),
     people: view.people
