@@ -57,8 +57,9 @@ export class Counters {
 
   /** Reports that a limit has just dropped or refused something. The fault then lasts `forMs`. */
   reached(fault: Fault, forMs = LIMIT_SHOWN_MS): void {
-    this.warn(`a limit was reached (${fault.type})`, problemSentence(fault, "en"));
-    this.limits.set(fault.type, { fault, untilMs: this.clock.monotonicMs() + forMs });
+    const name = String(fault.figures.limit ?? fault.type);
+    this.warn(`a limit was reached (${name})`, problemSentence(fault, "en"));
+    this.limits.set(name, { fault, untilMs: this.clock.monotonicMs() + forMs });
   }
 
   /** Returns a fault for each limit that was reached recently. */

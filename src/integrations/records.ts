@@ -8,6 +8,7 @@
 
 import { toHex, utf8 } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
+import { currentAlertId } from "#base/problems/former-types";
 import { type Hash, rendezvous } from "#base/rendezvous";
 import type { Millis } from "#base/time/time";
 import type { NodeContext } from "#mesh/node-context";
@@ -124,7 +125,9 @@ export class IntegrationRecords {
   announcements(key: string): readonly RecordOfPi[] {
     return [...this.context.replica.origins()].flatMap((state) => {
       const record = announcedTable.valueIn(state, key);
-      return record === undefined ? [] : { ...record, by: state.origin };
+      if (record === undefined) return [];
+
+      return { ...record, topics: record.topics.map(currentAlertId), by: state.origin };
     });
   }
 

@@ -12,7 +12,7 @@ import type { Counters } from "#base/counters";
 import type { Address, NodeId } from "#base/id";
 import type { Log } from "#base/log";
 import { forgetBriefResults } from "#base/once-per";
-import { fault } from "#base/problems/fault";
+import { limitFault } from "#base/problems/fault";
 import { REMOVED } from "#base/removed";
 import { ok, type Result } from "#base/result";
 import { type Clock, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
@@ -660,7 +660,7 @@ export class MeshDriver {
     }
 
     if (lost === 0) return;
-    this.parts.counters.reached(fault("settings-lost", { count: lost }), 24 * HOUR_MS);
+    this.parts.counters.reached(limitFault("settings-lost", { count: lost }), 24 * HOUR_MS);
   }
 
   private closeSoon(node: NodeId): void {

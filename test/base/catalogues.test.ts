@@ -4,6 +4,7 @@ import { Formats } from "#base/language/formats";
 import { closestLanguage, LANGUAGE_TAGS } from "#base/language/languages";
 import { optionalText } from "#base/language/optional-text";
 import { textsIn } from "#base/language/translate";
+import { limitFault } from "#base/problems/fault";
 import { problemSentence } from "#base/problems/sentence";
 import { catalogueFiles } from "#catalogue-files";
 import { catalogueTexts } from "../support/catalogue-texts.ts";
@@ -99,10 +100,10 @@ test("a browser gets the first of its languages that is supported, whatever the 
 });
 
 test('a problem\'s sentence uses the singular for a count of 1, and "?" for a missing count', () => {
-  const type = "too-many-problems";
+  const limit = "too-many-problems";
 
-  assert.match(problemSentence({ type, figures: { count: 1 } }, "en"), /1 more problem\./);
-  assert.match(problemSentence({ type, figures: {} }, "en"), /\? more problems\./);
+  assert.match(problemSentence(limitFault(limit, { count: 1 }), "en"), /1 more problem\./);
+  assert.match(problemSentence({ type: "pi-isolated", figures: {} }, "en"), /\? of \? reachable/);
 });
 
 test("the sentence about an isolated Pi has no numbers if there is only one other Pi", () => {

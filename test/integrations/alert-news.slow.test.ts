@@ -343,7 +343,7 @@ test("a series of new problems doesn't keep delaying the first alert", async () 
   const types = [
     "pi-offline",
     "history-full",
-    "token-quota-full",
+    "changes-lost",
     "sd-card-cloned",
     "configuration-refused",
   ] as const;

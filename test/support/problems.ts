@@ -1,4 +1,4 @@
-import { type Fault, fault, isOfType } from "#base/problems/fault";
+import { type Fault, fault, isOfType, type Limit } from "#base/problems/fault";
 import type { ProblemType } from "#base/problems/problem-types";
 import { problemSentence } from "#base/problems/sentence";
 import type { SensorHealth } from "#firmware-bridge/sensors/sensor";
@@ -12,6 +12,13 @@ export function faultsOf(
   const wanted = (all ?? []).filter((one) => isOfType(one, ...types));
 
   return wanted.map(({ type, figures }) => ({ type, figures }));
+}
+
+/** The faults that report this limit. Their figures leave out the limit's name. */
+export function limitFaultsOf(all: readonly Fault[], wanted: Limit): Fault[] {
+  return all.flatMap(({ type, figures: { limit, ...figures } }) =>
+    limit === wanted ? { type, figures } : [],
+  );
 }
 
 /** The expected English sentence, for a document that has a problem's text but not its type. */

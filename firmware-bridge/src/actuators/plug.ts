@@ -4,8 +4,7 @@ import * as v from "valibot";
 import { parseMac } from "#base/mac";
 import { diagnose } from "#base/problems/diagnoses";
 import { DiagnosisError } from "#base/problems/diagnosis";
-import { fault } from "#base/problems/fault";
-import { FaultError } from "#base/problems/fault-error";
+import { FaultError, settingFault } from "#base/problems/fault-error";
 import type { Switched } from "#base/readings/actuator";
 import { MINUTE_MS, type Millis } from "#base/time/time";
 import type { ActuatorDeps } from "./driver.ts";
@@ -32,7 +31,7 @@ export const reportedMac = v.pipe(v.string(), v.transform(parseMac), v.string())
 
 /** The wait after a rejected login. A Shelly locks everyone out after many wrong passwords. */
 const LOGIN_PAUSE_MS = MINUTE_MS;
-const WRONG_PASSWORD = fault("device-password-wrong");
+const WRONG_PASSWORD = settingFault("device-password-wrong");
 
 /**
  * Finds a plug by its MAC address before each request, because the router can give its IP address
@@ -95,7 +94,7 @@ export class PlugFinder {
 
 /** Returns the error for an IP address that now belongs to a different device. */
 export function addressTakenError(address: string): Error {
-  return new FaultError(fault("device-address-taken", { address }));
+  return new FaultError(settingFault("device-address-taken", { address }));
 }
 
 export function missingRelayError(channel: number): Error {

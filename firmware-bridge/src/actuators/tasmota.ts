@@ -10,8 +10,8 @@
 import * as v from "valibot";
 import { diagnose } from "#base/problems/diagnoses";
 import { DiagnosisError } from "#base/problems/diagnosis";
-import { fault, isOfType } from "#base/problems/fault";
-import { FaultError, faultOfError } from "#base/problems/fault-error";
+import { isOfType } from "#base/problems/fault";
+import { FaultError, faultOfError, settingFault } from "#base/problems/fault-error";
 import type { Switched } from "#base/readings/actuator";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { askDevice, parseJsonReply } from "./device-request.ts";
@@ -214,7 +214,7 @@ export class TasmotaActuator implements ActuatorDriver {
 
 /** Returns an error that asks the user to run a command in the plug's console. */
 function needsSetting(command: string): Error {
-  return new FaultError(fault("plug-setting-wrong", { command }));
+  return new FaultError(settingFault("plug-setting-wrong", { command }));
 }
 
 /**

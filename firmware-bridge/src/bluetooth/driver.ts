@@ -8,8 +8,8 @@
 import { isDeepStrictEqual } from "node:util";
 import { diagnose } from "#base/problems/diagnoses";
 import { DiagnosisError } from "#base/problems/diagnosis";
-import { type Fault, fault } from "#base/problems/fault";
-import { deviceFault } from "#base/problems/fault-error";
+import type { Fault } from "#base/problems/fault";
+import { deviceFault, settingFault } from "#base/problems/fault-error";
 import { SILENCE_MS } from "#base/readings/validity";
 import { type Millis, SECOND_MS } from "#base/time/time";
 import type { PlatformDeps } from "../sensors/platform.ts";
@@ -36,11 +36,11 @@ const REPLAY_DISTANCE_MAX = 1_000_000;
 
 const KEY_PATTERN = /^[0-9a-f]{32}$/i;
 const FAULTS: Readonly<Record<NonNullable<Decoded["problem"]>, Fault>> = {
-  "needs-key": fault("bluetooth-key-missing"),
-  "wrong-key": fault("bluetooth-key-wrong"),
-  "plain-refused": fault("bluetooth-key-unused"),
-  "integrations-off": fault("bluetooth-values-off"),
-  "needs-bthome": fault("bluetooth-format-unknown"),
+  "needs-key": settingFault("bluetooth-key-missing"),
+  "wrong-key": settingFault("bluetooth-key-wrong"),
+  "plain-refused": settingFault("bluetooth-key-unused"),
+  "integrations-off": settingFault("bluetooth-values-off"),
+  "needs-bthome": settingFault("bluetooth-format-unknown"),
 };
 
 interface BluetoothConfig {

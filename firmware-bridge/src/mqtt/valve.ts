@@ -129,6 +129,6 @@ export class MqttValve implements ValveDriver {
     if (mode === "unknown") return fault("valve-mode-unknown");
     if (SCHEDULES.includes(preset) || preset === OPEN_PRESET)
       return fault("valve-preset", { preset });
-    return this.isAutoInDoubt(preset) ? fault("valve-mode-auto") : undefined;
+    return this.isAutoInDoubt(preset) ? fault("valve-mode-unknown") : undefined;
   }
 }

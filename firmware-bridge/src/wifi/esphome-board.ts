@@ -14,7 +14,7 @@ import { splitAddress } from "#base/id";
 import { parseMac } from "#base/mac";
 import { diagnose } from "#base/problems/diagnoses";
 import { fault } from "#base/problems/fault";
-import { FaultError } from "#base/problems/fault-error";
+import { FaultError, settingFault } from "#base/problems/fault-error";
 import { pause, withDeadline } from "#base/time/deadline";
 import { SECOND_MS } from "#base/time/time";
 import type { Timers } from "#base/time/timers";
@@ -120,7 +120,7 @@ export class Board {
         .catch((error) => throwConnectionError(address, error));
       // The library silently continues without encryption if the board doesn't offer it.
       if (password !== undefined && !client.isEncrypted) {
-        throw new KeyRefused(fault("board-key-unused"));
+        throw new KeyRefused(settingFault("board-key-unused"));
       }
 
       const boardMac = parseMac(client.deviceInfo()?.macAddress ?? "");
@@ -178,7 +178,7 @@ export function hasCategory({ entityCategory = EntityCategory.NONE }: Entity): b
 
 function throwConnectionError(address: string, error: unknown): never {
   if (error instanceof EncryptionRequiredError || error instanceof EncryptionKeyInvalidError) {
-    throw new KeyRefused(fault("board-key-missing"));
+    throw new KeyRefused(settingFault("board-key-missing"));
   }
   throw new FaultError(fault("device-unreachable", { address, reason: reasonOf(error) }));
 }

@@ -13,7 +13,7 @@
 import type { Socket } from "node:net";
 import type { WebSocket } from "ws";
 import type { Audience } from "#base/problems/audience";
-import { fault } from "#base/problems/fault";
+import { limitFault } from "#base/problems/fault";
 import type { Urgency } from "#base/service";
 import { type Clock, type Millis, SECOND_MS } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
@@ -157,7 +157,7 @@ export class Live {
     const quotas = client.isLocal ? this.localQuotas : this.networkQuotas;
     const slot = { client, end: () => socket.destroy() };
     if (quotas.isFull)
-      this.context.counters.reached(fault("too-many-dashboards", { most: LIVE_SOCKETS_MAX }));
+      this.context.counters.reached(limitFault("too-many-dashboards", { most: LIVE_SOCKETS_MAX }));
     // Even if all slots are in use, `take` may free one by ending another client's connection.
     if (!quotas.take(slot)) {
       throw new Refused(

@@ -1,6 +1,7 @@
 // Faults describe what is wrong as a type and some values ("figures") instead of as a sentence, so
 // that they can be shown in any language. `problem-types.ts` lists the types.
 
+import type { Catalogues } from "../language/catalogues.ts";
 import type { TextValues } from "./coded-text.ts";
 import { type Diagnosis, type DiagnosisCodes, diagnosisFields, withCodes } from "./diagnosis.ts";
 import type { Figures, FiguresOf, ProblemType } from "./problem-types.ts";
@@ -37,6 +38,15 @@ export function fault<Type extends ProblemType>(
 
   const inEnglish = { ...given, [name]: explanation.text } as Figures;
   return { type, figures: inEnglish, ...diagnosisFields(explanation) };
+}
+
+type WithoutPlural<Key> = Key extends `${infer Name}_${string}` ? Name : Key;
+/** The name of one of a Pi's limits, which is the key of its advice in `problems.json`. */
+export type Limit = WithoutPlural<keyof Catalogues["problems"]["limits"]>;
+
+/** Creates the fault of a Pi that has reached a limit. `figures` fill the limit's advice. */
+export function limitFault(limit: Limit, figures: Figures = {}): Fault {
+  return { type: "limit-reached", figures: { limit, ...figures } };
 }
 
 /** Returns the diagnosis in a fault's figure `detail` or `reason`. No type of fault has both. */

@@ -1,24 +1,90 @@
 // Translates the alert types of version 0.6.0 that have since been merged into others. They still
 // appear in past alerts, in silences, and in the faults of Pis that haven't been updated yet.
 
-import type { Fault } from "./fault.ts";
+import { type Fault, limitFault } from "./fault.ts";
+import { settingFault } from "./fault-error.ts";
 import { partsOfProblemId } from "./problem.ts";
 import type { ProblemType } from "./problem-types.ts";
 
 /** The successor of each former type. It has the same kind of subject, and needs no new figures. */
-const SUCCESSORS = new Map<string, ProblemType>([["import-incomplete", "history-full"]]);
+const SUCCESSORS = new Map<string, ProblemType>([
+  ["import-incomplete", "history-full"],
+  ["history-failing", "store-failing"],
+  ["update-rolled-back", "update-stopped"],
+  ["update-vanished", "update-stopped"],
+  ["update-stuck", "update-stopped"],
+  ["pi-flooding", "pi-blocked"],
+  ["device-hanging", "device-offline"],
+  ["plug-silent", "command-unconfirmed"],
+  ["unit-unconfirmed", "command-unconfirmed"],
+  ["valve-unconfirmed", "command-unconfirmed"],
+  ["valve-mode-auto", "valve-mode-unknown"],
+  ["rule-without-device", "rule-ignored"],
+]);
+
+/** These types became the figure `limit` of "limit-reached". */
+const LIMITS = [
+  "too-many-problems",
+  "too-many-dashboards",
+  "too-many-hosts",
+  "too-many-reported-hosts",
+  "too-many-discovered-devices",
+  "too-many-announced-devices",
+  "too-many-actuators",
+  "too-many-rules",
+  "too-many-rooms",
+  "too-many-doors",
+  "too-many-door-counters",
+  "too-many-series",
+  "token-quota-full",
+  "visitor-quota-full",
+  "history-deleted",
+  "history-flooded",
+  "settings-lost",
+  "history-has-gaps",
+] as const;
+
+/** These types became diagnoses of "device-misconfigured". */
+const SETTINGS = [
+  "device-needs-broker",
+  "device-address-taken",
+  "device-password-wrong",
+  "board-key-missing",
+  "board-key-unused",
+  "bluetooth-key-missing",
+  "bluetooth-key-wrong",
+  "bluetooth-key-unused",
+  "bluetooth-format-unknown",
+  "bluetooth-values-off",
+  "plug-setting-wrong",
+] as const;
+
+/** Returns the type that has replaced a stored one without changing its figures, or else itself. */
+export function successorOf(stored: string): string {
+  return SUCCESSORS.get(stored) ?? stored;
+}
 
 /** Returns a stored or received fault as this version would report it. */
 export function currentFault(stored: Fault): Fault {
-  return { ...stored, type: SUCCESSORS.get(stored.type) ?? stored.type };
+  const limit = LIMITS.find((name) => name === stored.type);
+  if (limit) return limitFault(limit, stored.figures);
+
+  const setting = SETTINGS.find((name) => name === stored.type);
+  if (setting) {
+    const found = settingFault(setting, stored.figures);
+    return { ...found, figures: { ...stored.figures, ...found.figures } };
+  }
+
+  return { ...stored, type: successorOf(stored.type) };
 }
 
 /** Returns the ID that this version gives to the alert with a stored ID. */
 export function currentAlertId(stored: string): string {
   const { kind, id, type } = partsOfProblemId(stored);
   const subject = kind === "office" ? kind : `${kind}/${id}`;
-  const successor = SUCCESSORS.get(type);
-  if (successor === undefined) return stored;
+  const successor = currentFault({ type, figures: {} }).type;
+  if (successor === type) return stored;
+  if (successor === "limit-reached") return `${subject}/${successor}/${type}`;
 
   return `${subject}/${successor}${stored.slice(`${subject}/${type}`.length)}`;
 }

@@ -79,7 +79,7 @@ const UNREACHABLE_DEVICE = { ...BROKEN_DEVICE, ...UNREACHABLE } as const;
 /** A device that responds, but doesn't do its job. */
 const INEFFECTIVE_DEVICE = { ...BROKEN_DEVICE, keepsValues: true } as const;
 const WEAK_DEVICE = { ...WEAKNESS, subject: "device", keepsValues: true } as const;
-const MISCONFIGURED_DEVICE = { ...CHORE, subject: "device", keepsValues: true } as const;
+const DEVICE_CHORE = { ...CHORE, subject: "device", keepsValues: true } as const;
 const MISSING_READINGS = {
   ...OUTAGE,
   subject: "room",
@@ -123,9 +123,7 @@ export const PROBLEM_TYPES = {
     announceAfterMs: DAY_MS,
     example: { version: "0.5.0", newest: "0.5.1" },
   },
-  "update-rolled-back": { ...PI_CHORE, example: VERSION },
-  "update-vanished": { ...PI_CHORE, example: VERSION },
-  "update-stuck": { ...PI_CHORE, example: VERSION },
+  "update-stopped": { ...PI_CHORE, example: VERSION },
   // The Pi tries again every hour. If that never works, "pi-outdated" is announced.
   "update-not-installed": { ...PI_CHORE, announceAfterMs: "never", example: VERSION },
   "update-source-lost": { ...PI_CHORE, announceAfterMs: "never" },
@@ -134,7 +132,6 @@ export const PROBLEM_TYPES = {
 
   "store-failing": { ...BROKEN_PI, example: REASON },
   "store-full": { ...BROKEN_PI, example: { entries: 4_096 } },
-  "history-failing": { ...BROKEN_PI, example: REASON },
   "discovery-failing": { ...BROKEN_PI, ...UNREACHABLE, example: DETAIL },
   "machine-failing": { ...BROKEN_PI, example: DETAIL },
   "sd-card-cloned": BROKEN_PI,
@@ -143,7 +140,6 @@ export const PROBLEM_TYPES = {
   "memory-exceeded": { ...PI_CHORE, announceAfterMs: MINUTE_MS },
   "disk-low": { ...PI_CHORE, example: { free_mb: 120 } },
   "history-full": PI_CHORE,
-  "import-incomplete": PI_CHORE,
   "file-damaged": {
     ...PI_CHORE,
     severity: "info",
@@ -165,25 +161,9 @@ export const PROBLEM_TYPES = {
     example: { zone: "America/New_York", office_zone: "Europe/Lisbon" },
   },
 
-  "too-many-problems": { ...PI_CHORE, example: { count: 3 } },
-  "too-many-dashboards": { ...PI_CHORE, example: { most: 64 } },
-  "too-many-hosts": { ...PI_CHORE, example: { most: 1_024 } },
-  "too-many-reported-hosts": { ...PI_CHORE, example: { most: 1_500 } },
-  "too-many-discovered-devices": { ...PI_CHORE, example: { most: 64 } },
-  "too-many-announced-devices": PI_CHORE,
+  // `limitFault` adds the figures that the advice for each limit needs.
+  "limit-reached": { ...PI_CHORE, key: "limit", example: { limit: "visitor-quota-full" } },
   "answer-too-long": { ...PI_CHORE, announceAfterMs: "never", example: { address: "192.0.2.7" } },
-  "token-quota-full": PI_CHORE,
-  "visitor-quota-full": PI_CHORE,
-  "too-many-actuators": { ...PI_CHORE, example: { count: 100, kept: 2 } },
-  "too-many-rules": { ...PI_CHORE, example: { device: "Fan", most: 8 } },
-  "too-many-rooms": { ...PI_CHORE, example: { room: "lab" } },
-  "too-many-doors": { ...PI_CHORE, example: { most: 8, device: "door" } },
-  "too-many-door-counters": { ...PI_CHORE, example: { most: 8, room: "lab" } },
-  "too-many-series": { ...PI_CHORE, example: { device: "Climate" } },
-  "history-deleted": { ...PI_CHORE, example: { device: "Climate" } },
-  "history-has-gaps": { ...PI_CHORE, example: { device: "Climate" } },
-  "history-flooded": { ...PI_CHORE, example: { device: "Climate" } },
-  "settings-lost": { ...PI_CHORE, example: { count: 3 } },
 
   // The delay is short, because the problem has already lasted four minutes when it is listed.
   "sync-stalled": {
@@ -198,7 +178,6 @@ export const PROBLEM_TYPES = {
     example: { node_name: "hall-pi", other_node_name: "lab-pi" },
   },
   "identity-shared": { ...OFFICE_CHORE, key: "node_name", example: { node_name: "hall-pi" } },
-  "pi-flooding": { ...OFFICE_CHORE, key: "node_name", example: { node_name: "hall-pi" } },
   "pi-blocked": { ...OFFICE_CHORE, key: "node_name", example: { node_name: "hall-pi" } },
   // Users must be warned too, because the other machine could ask them for passwords.
   "office-name-taken": {
@@ -243,7 +222,6 @@ export const PROBLEM_TYPES = {
   "settings-refused": { ...choreIn("general"), example: { count: 2 } },
   "time-zone-unknown": choreIn("general"),
   "rule-ignored": { ...choreIn("rules"), example: { device: "heater" } },
-  "rule-without-device": { ...choreIn("rules"), example: { device: "fan" } },
   "integrations-failing": { ...choreIn("integrations"), example: DETAIL },
   "influx-failing": {
     ...choreIn("integrations"),
@@ -272,23 +250,13 @@ export const PROBLEM_TYPES = {
   // This type covers rare faults, such as those of I2C, GPIO and serial ports.
   "device-failing": { ...BROKEN_DEVICE, example: DETAIL },
   "device-without-broker": { ...UNREACHABLE_DEVICE, example: REASON },
-  "device-needs-broker": BROKEN_DEVICE,
+  "device-misconfigured": { ...BROKEN_DEVICE, example: DETAIL },
   "device-offline": UNREACHABLE_DEVICE,
   "device-unannounced": UNREACHABLE_DEVICE,
   "device-unreachable": {
     ...UNREACHABLE_DEVICE,
     example: { address: "192.0.2.50", reason: "timeout" },
   },
-  "device-hanging": UNREACHABLE_DEVICE,
-  "device-address-taken": { ...BROKEN_DEVICE, example: { address: "192.0.2.50" } },
-  "device-password-wrong": BROKEN_DEVICE,
-  "board-key-missing": BROKEN_DEVICE,
-  "board-key-unused": BROKEN_DEVICE,
-  "bluetooth-key-missing": BROKEN_DEVICE,
-  "bluetooth-key-wrong": BROKEN_DEVICE,
-  "bluetooth-key-unused": BROKEN_DEVICE,
-  "bluetooth-format-unknown": BROKEN_DEVICE,
-  "bluetooth-values-off": BROKEN_DEVICE,
   "sensor-silent": { ...BROKEN_DEVICE, example: { silent_s: 900 } },
   "sensor-without-values": { ...BROKEN_DEVICE, example: { silent_s: 180 } },
   "sensor-awaited": UNREACHABLE_DEVICE,
@@ -300,27 +268,23 @@ export const PROBLEM_TYPES = {
   },
   // `keepsValues` isn't set, because the last reading is from a channel that is no longer used.
   "sensor-channel-unchosen": { ...WEAKNESS, subject: "device", example: { names: "out, room" } },
-  "thermometer-unconfirmed": MISCONFIGURED_DEVICE,
+  "thermometer-unconfirmed": DEVICE_CHORE,
   "sensor-flooding": WEAK_DEVICE,
   "plug-tripped": { ...INEFFECTIVE_DEVICE, example: { protection: "overload" } },
   "plug-not-switching": INEFFECTIVE_DEVICE,
-  "plug-silent": BROKEN_DEVICE,
-  "plug-setting-wrong": { ...BROKEN_DEVICE, example: { command: "WebLog 2" } },
-  "plug-unsafe-at-start": { ...MISCONFIGURED_DEVICE, example: { state: "off" } },
+  "command-unconfirmed": BROKEN_DEVICE,
+  "plug-unsafe-at-start": { ...DEVICE_CHORE, example: { state: "off" } },
   "relay-stuck": INEFFECTIVE_DEVICE,
-  "unit-unconfirmed": BROKEN_DEVICE,
-  "valve-unconfirmed": BROKEN_DEVICE,
   "valve-off": INEFFECTIVE_DEVICE,
   "valve-mode-unknown": WEAK_DEVICE,
-  "valve-mode-auto": WEAK_DEVICE,
   "valve-preset": { ...WEAK_DEVICE, example: { preset: "schedule" } },
   "valve-room-cold": INEFFECTIVE_DEVICE,
   "valve-room-warm": WEAK_DEVICE,
   "heating-without-effect": { ...INEFFECTIVE_DEVICE, example: { room: "Lab", run_s: 7_200 } },
   "heating-limited": INEFFECTIVE_DEVICE,
   "cooling-without-effect": { ...INEFFECTIVE_DEVICE, example: { room: "Lab", run_s: 7_200 } },
-  "sharing-impossible": MISCONFIGURED_DEVICE,
-  "shared-room-unknown": { ...MISCONFIGURED_DEVICE, example: { room: "lab" } },
+  "sharing-impossible": DEVICE_CHORE,
+  "shared-room-unknown": { ...DEVICE_CHORE, example: { room: "lab" } },
   "device-without-pi": { ...BROKEN_DEVICE, audience: "users" },
   "device-without-room": WEAK_DEVICE,
   "device-left-on": UNREACHABLE_DEVICE,

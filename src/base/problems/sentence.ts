@@ -7,6 +7,7 @@
 
 import type { Formats } from "../language/formats.ts";
 import type { LanguageCode } from "../language/languages.ts";
+import { optionalText } from "../language/optional-text.ts";
 import { textsIn } from "../language/translate.ts";
 import { isBooleanKind, isKind, KINDS, type Kind, UNITS } from "../readings/kind.ts";
 import { kindName } from "../readings/kind-name.ts";
@@ -90,6 +91,12 @@ export function problemSentence(
   );
 
   const count = figures.count ?? figures.others;
+  // Each limit has its own advice, unless only a newer Pi knows the limit.
+  const advice =
+    type === "limit-reached" &&
+    optionalText(t, "limits", String(figures.limit), { ...replace, count });
+  if (advice) return advice;
+
   const sentence = t(`sentences.${type}`, {
     replace: { ...replace, name: subject?.name ?? t("unnamedPi") },
     // Always pass a count, because i18next can't find a text with plural forms without one.

@@ -7,7 +7,7 @@ import { reasonOf } from "#base/http-request";
 import { diagnose } from "#base/problems/diagnoses";
 import { DiagnosisError } from "#base/problems/diagnosis";
 import { fault } from "#base/problems/fault";
-import { FaultError } from "#base/problems/fault-error";
+import { FaultError, settingFault } from "#base/problems/fault-error";
 import { messageOf, withDeadline } from "#base/time/deadline";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { systemTimers } from "#base/time/timers";
@@ -135,7 +135,7 @@ export class BrokerConnection {
     if (this.current?.key === key) return this.current.ready;
 
     this.drop();
-    if (account.url === "") throw new FaultError(fault("device-needs-broker"));
+    if (account.url === "") throw new FaultError(settingFault("device-needs-broker"));
 
     const handleLoss = () => this.current?.ready === ready && this.drop();
     const ready = connectTo(account);

@@ -2,7 +2,7 @@
 
 import type { Change } from "#base/change";
 import { oncePer } from "#base/once-per";
-import { fault } from "#base/problems/fault";
+import { limitFault } from "#base/problems/fault";
 import { refusal } from "#base/problems/refusals";
 import type { Author } from "#feature/author";
 import { Refused } from "#feature/operation";
@@ -59,7 +59,7 @@ export function checkQuota(context: NodeContext, author: Author, changes: readon
   if (countRows(sizes) <= Math.max(rowsBefore, rowsMax)) return;
 
   // Also show the full quota among the office's problems.
-  counters.reached(fault(isToken ? "token-quota-full" : "visitor-quota-full"));
+  counters.reached(limitFault(isToken ? "token-quota-full" : "visitor-quota-full"));
   throw new Refused(507, refusal(isToken ? "token-quota" : "visitor-quota"));
 }
 

@@ -90,8 +90,9 @@ function ruleFaults(rules: readonly Rule[], { replica }: FeatureContext): readon
       (wanted === actuator.id || wanted === actuator.config.kind) &&
       (room === undefined || room === (actuator.room ?? nodeRoom(replica, actuator.pi)));
     if (wanted === undefined) return [];
-    if (hasThermostat(replica, wanted)) return fault("rule-ignored", { device: wanted });
-    return actuators.some(matchesRule) ? [] : fault("rule-without-device", { device: wanted });
+
+    const canSwitch = !hasThermostat(replica, wanted) && actuators.some(matchesRule);
+    return canSwitch ? [] : fault("rule-ignored", { device: wanted });
   });
   return faults.slice(0, 1);
 }

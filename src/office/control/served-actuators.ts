@@ -12,7 +12,7 @@
 
 import { diagnose } from "#base/problems/diagnoses";
 import { DiagnosisError } from "#base/problems/diagnosis";
-import { type Fault, fault } from "#base/problems/fault";
+import { type Fault, limitFault } from "#base/problems/fault";
 import type { Service } from "#base/service";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
@@ -181,7 +181,7 @@ export class ServedActuators implements Service {
   faults(): readonly Fault[] {
     const kept = this.switchEventsMax();
     if (kept >= SWITCH_EVENTS_MIN) return [];
-    return [fault("too-many-actuators", { count: this.served.size, kept })];
+    return [limitFault("too-many-actuators", { count: this.served.size, kept })];
   }
 
   faultOf(id: string): Fault | undefined {
@@ -372,7 +372,7 @@ export class ServedActuators implements Service {
     const matchingRules = rulesFor({ name: id, kind, room }, use(roomsFeature).rules());
     const rules = matchingRules.slice(0, RULES_MAX).map(conditionOf);
     if (matchingRules.length > RULES_MAX) {
-      counters.reached(fault("too-many-rules", { device: device.name, most: RULES_MAX }));
+      counters.reached(limitFault("too-many-rules", { device: device.name, most: RULES_MAX }));
     }
     const safetyLimits: ActuatorPolicy = {
       safe,

@@ -11,7 +11,7 @@
 
 import { toHex } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
-import { type Fault, fault } from "#base/problems/fault";
+import { type Fault, fault, limitFault } from "#base/problems/fault";
 import { refusal } from "#base/problems/refusals";
 import type { Kind } from "#base/readings/kind";
 import type { Service } from "#base/service";
@@ -56,8 +56,8 @@ const FETCH_MS_MAX = 3 * SECOND_MS;
 /** How long fetched readings are protected from deletion, to cover fetching and drawing. */
 const KEEP_FETCHED_MS = 3 * FETCH_MS_MAX;
 
-/** The type of fault that is reported when each limit is reached. */
-const FAULT_BY_LIMIT = {
+/** The name under which each limit is reported. */
+const LIMIT_NAMES = {
   series: "too-many-series",
   ended: "history-deleted",
   hours: "history-has-gaps",
@@ -127,7 +127,7 @@ export class History implements Service {
         return !rows.some(({ entry }) => readingsIn(entry).some(isInSeries));
       },
       onLimit: (limit, { sensor }) =>
-        context.counters.reached(fault(FAULT_BY_LIMIT[limit], { device: sensor })),
+        context.counters.reached(limitFault(LIMIT_NAMES[limit], { device: sensor })),
     });
 
     const { recorder } = this;
@@ -298,7 +298,7 @@ export class History implements Service {
   faults(): readonly Fault[] {
     const { failure, movedAside } = this.file.state();
     const faults = [...this.imports.faults()];
-    if (failure) faults.push(fault("history-failing", { reason: failure }));
+    if (failure) faults.push(fault("store-failing", { reason: failure }));
     if (this.recorder.space.isFull()) faults.push(fault("history-full"));
     if (movedAside) faults.push(fault("file-damaged", { file: movedAside }));
     return faults;

@@ -1,7 +1,7 @@
 // Collects the faults of this Pi's services and publishes them, so that every Pi can show the
 // problems of the whole office.
 
-import { type Fault, fault } from "#base/problems/fault";
+import { type Fault, fault, limitFault } from "#base/problems/fault";
 import { SEVERITIES } from "#base/problems/order";
 import { rulesOf } from "#base/problems/problem-types";
 import type { Service } from "#base/service";
@@ -83,7 +83,7 @@ export class FaultPublisher implements Service {
 function limitFaults(faults: readonly Fault[]): readonly Fault[] {
   if (faults.length <= FAULTS_MAX) return faults;
   const kept = faults.slice(0, FAULTS_MAX - 1);
-  return [...kept, fault("too-many-problems", { count: faults.length - kept.length })];
+  return [...kept, limitFault("too-many-problems", { count: faults.length - kept.length })];
 }
 
 /**

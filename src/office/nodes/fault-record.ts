@@ -5,7 +5,7 @@ import { cutToBytes } from "#base/bytes/bytes";
 import { many, nested, optional, real, record, text } from "#base/bytes/tlv";
 import { diagnosisField } from "#base/problems/diagnosis-schema";
 import type { Fault } from "#base/problems/fault";
-import { currentFault } from "#base/problems/former-types";
+import { currentFault, successorOf } from "#base/problems/former-types";
 import { isProblemType, PROBLEM_TYPES, type SubjectKind } from "#base/problems/problem-types";
 import { problemSentence } from "#base/problems/sentence";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
@@ -25,10 +25,17 @@ const figureRecord = record({
   number: optional(real(3)),
 });
 
+const storedType = text(1, NAME_BYTES_MAX);
+/** A former type is replaced while decoding, because some readers only look at a record's type. */
+const faultType: typeof storedType = {
+  ...storedType,
+  get: (reader) => successorOf(storedType.get(reader)),
+};
+
 /** Declares the encoding of a fault that has at most this many figures. */
 export function declareFaultRecord(figuresMax: number) {
   return record({
-    type: text(1, NAME_BYTES_MAX),
+    type: faultType,
     figures: many(nested(2, figureRecord), figuresMax),
     /** The message in English, for Pis whose version doesn't know this type of fault yet. */
     text: text(3, TEXT_BYTES_MAX),

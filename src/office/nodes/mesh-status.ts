@@ -163,10 +163,9 @@ export class MeshStatus implements Service {
     const { intake, scores } = this.context.overlay;
     const flooding = intake.budgets.flooding(this.nowMs());
     const blocked = scores.banned(this.nowMs());
-    return [
-      ...flooding.map((id) => fault("pi-flooding", { node_name: this.describeNode(id) })),
-      ...blocked.map((id) => fault("pi-blocked", { node_name: this.describeNode(id) })),
-    ];
+    return [...new Set([...flooding, ...blocked])].map((id) =>
+      fault("pi-blocked", { node_name: this.describeNode(id) }),
+    );
   }
 
   private nodes() {

@@ -7,7 +7,7 @@
 // A "run" lasts from one start of this process to its end. `quietMs` is the time since the last
 // passage.
 
-import { fault } from "#base/problems/fault";
+import { limitFault } from "#base/problems/fault";
 import type { Passage } from "#base/readings/passage";
 import type { Reading } from "#base/readings/reading";
 import type { Service } from "#base/service";
@@ -172,7 +172,7 @@ export class DoorCounter implements Service {
 
       if (fold.origins.length > DOORS_MAX) {
         const figures = { most: DOORS_MAX, room: fold.room };
-        this.context.counters.reached(fault("too-many-door-counters", figures));
+        this.context.counters.reached(limitFault("too-many-door-counters", figures));
       }
 
       const from = decideReset(this.gatherResetFacts(fold, nowMs));
@@ -224,7 +224,7 @@ export function hasCapacityForDoors(
   if (count <= Math.max(OWN_DOORS_MAX, known.length)) return true;
 
   const device = doors.at(-1)?.sensor ?? "";
-  counters.reached(fault("too-many-doors", { most: OWN_DOORS_MAX, device }));
+  counters.reached(limitFault("too-many-doors", { most: OWN_DOORS_MAX, device }));
   return false;
 }
 

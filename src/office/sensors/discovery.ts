@@ -9,7 +9,7 @@
 
 import { equalBytes } from "#base/bytes/bytes";
 import { diagnose } from "#base/problems/diagnoses";
-import { fault } from "#base/problems/fault";
+import { limitFault } from "#base/problems/fault";
 import { diagnosisOfError } from "#base/problems/fault-error";
 import type { Service } from "#base/service";
 import { messageOf, withDeadline } from "#base/time/deadline";
@@ -210,7 +210,7 @@ export class DeviceDiscovery implements Service {
 
     const notAdopted = [...wanted.values()].filter((discovered) => !isAdopted(discovered));
     if (notAdopted.length > DISCOVERED_MAX) {
-      context.counters.reached(fault("too-many-discovered-devices", { most: DISCOVERED_MAX }));
+      context.counters.reached(limitFault("too-many-discovered-devices", { most: DISCOVERED_MAX }));
     }
 
     const obsoleteRows = new Map(

@@ -4,6 +4,7 @@
 // It has no tables, so this information isn't available while the Pi is offline. The other Pis
 // still list that Pi through the `nodes` feature.
 
+import { inOrder } from "#base/problems/order";
 import { rulesOf } from "#base/problems/problem-types";
 import { visibleJson } from "#base/text/visible-text";
 import type { Millis } from "#base/time/time";
@@ -82,7 +83,7 @@ export class NodeInfo {
 
     const pi = { id: self, name: naming.name, room: naming.room };
     const stopping = publisher.faultsFound.filter(({ type }) => rulesOf(type).stopsPi);
-    const problems = stopping.map((found) => problemAt(pi, found));
+    const problems = inOrder(stopping.map((found) => problemAt(pi, found)));
     const status = problems.length === 0 ? "ok" : "degraded";
     return { status, problems, history: use(historyFeature).space() };
   }

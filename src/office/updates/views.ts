@@ -84,10 +84,7 @@ function outdatedProblems(pis: readonly NodeView[], places: Rollout["places"]): 
 
 function faultsOf(pi: NodeView, place?: RolloutPlace, report?: UpdaterReport): readonly Fault[] {
   const { state, stops } = place ?? {};
-  if (stops !== undefined) {
-    const type = state === "rolled-back" || state === "vanished" ? state : "stuck";
-    return [fault(`update-${type}`, { version: stops.version })];
-  }
+  if (stops !== undefined) return [fault("update-stopped", { version: stops.version })];
   if (pi.state !== "online") return [];
 
   const faults = report?.needsRestart ? [fault("pi-needs-restart")] : [];

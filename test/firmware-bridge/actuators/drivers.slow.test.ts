@@ -8,7 +8,7 @@ import { join } from "node:path";
 import test from "node:test";
 import { promisify } from "node:util";
 import type { MqttClient } from "mqtt";
-import { fault } from "#base/problems/fault";
+import { settingFault } from "#base/problems/fault-error";
 import { messageOf } from "#base/time/deadline";
 import { systemTimers } from "#base/time/timers";
 import { MqttActuator } from "#firmware-bridge/actuators/mqtt";
@@ -91,7 +91,7 @@ test("an MQTT command is confirmed by the device's report, not by the broker", {
   context.after(() => driver.close());
   const state = async () => (await driver.read?.())?.state;
 
-  await assert.rejects(state, { fault: fault("device-needs-broker") });
+  await assert.rejects(state, { fault: settingFault("device-needs-broker") });
   account = { ...account, url: broker.url };
   await assert.rejects(state, /refused the login/);
   account = { ...account, password: PASSWORD };

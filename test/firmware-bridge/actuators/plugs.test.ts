@@ -1,9 +1,11 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { fault } from "#base/problems/fault";
+import { settingFault } from "#base/problems/fault-error";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
 import type { PlugConfig } from "#firmware-bridge/actuators/plug";
 import { TasmotaActuator } from "#firmware-bridge/actuators/tasmota";
+import { textPattern } from "../../support/catalogue-texts.ts";
 import { PlugNetwork } from "../../support/fakes/plug-network.ts";
 import { FakePlug, type PlugModel, type PlugOptions } from "../../support/fakes/plugs.ts";
 import { ManualClock } from "../../support/manual-time.ts";
@@ -155,9 +157,9 @@ for (const model of MODELS) {
     lan.swap(HERE, THERE);
     for (const plugDriver of [driver, open({ mac: "A8-03-2A-BE-54-DC" })]) {
       await assert.rejects(plugDriver.switch("on", TIMER_MS), {
-        fault: fault("device-address-taken", { address: "192.0.2.50" }),
+        fault: settingFault("device-address-taken", { address: "192.0.2.50" }),
       });
-      await assert.rejects(plugDriver.read(), problemPattern("device-address-taken"));
+      await assert.rejects(plugDriver.read(), textPattern("diagnoses", "device-address-taken"));
     }
     assert.deepEqual([stranger.changes, stranger.revision], [[], 0]);
   });
@@ -183,13 +185,13 @@ for (const model of MODELS) {
     ] as const) {
       clock.advance(waitMs);
       await assert.rejects(driver.switch("on", TIMER_MS), {
-        fault: fault("device-password-wrong"),
+        fault: settingFault("device-password-wrong"),
       });
       assert.equal(plug.requests.splice(0).length > 0, isAsked);
     }
 
     await assert.rejects(open({ password: undefined }).read(), {
-      fault: fault("device-password-wrong"),
+      fault: settingFault("device-password-wrong"),
     });
   });
 

@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import test from "node:test";
-import { fault } from "#base/problems/fault";
+import { settingFault } from "#base/problems/fault-error";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { PlugNetwork } from "../../support/fakes/plug-network.ts";
 import { FakePlug, type PlugOptions } from "../../support/fakes/plugs.ts";
@@ -38,7 +38,7 @@ test("the error for an old Tasmota with WebLog 0 blames that setting, not the pa
     const { plug, driver } = setUp(options);
     plug.tasmota.needsWebLog = true;
     await assert.rejects(driver.read(), {
-      fault: fault("plug-setting-wrong", { command: "WebLog 2" }),
+      fault: settingFault("plug-setting-wrong", { command: "WebLog 2" }),
     });
     plug.tasmota.needsWebLog = false;
     assert.equal((await driver.read()).state, "off");
@@ -51,7 +51,7 @@ test("the error for a Tasmota whose HTTP API is off names the setting that turns
   await once(server, "listening");
   const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
   await assert.rejects(driverFor("tasmota", { address }).read(), {
-    fault: fault("plug-setting-wrong", { command: "SetOption128 1" }),
+    fault: settingFault("plug-setting-wrong", { command: "SetOption128 1" }),
   });
 });
 

@@ -32,7 +32,10 @@ function listening(more: Partial<Parameters<typeof bluetoothDriver>[0]> = {}) {
   const reports: (number | string | undefined)[] = [];
   const stop = driver.listen({
     hear: ({ values }) => reports.push(values[0]?.value),
-    fail: (found) => reports.push(found.type),
+    fail: (found) =>
+      reports.push(
+        found.type === "device-misconfigured" ? String(found.diagnosis?.code) : found.type,
+      ),
   });
   /** The values and problems that the driver reports for these packets. */
   const send = (...packets: Advertisement[]) => {

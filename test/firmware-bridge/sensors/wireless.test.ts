@@ -1,7 +1,9 @@
 // What Bluetooth, MQTT and Wi-Fi sensors have in common: readings, silence and the rate limit.
+
 import assert from "node:assert/strict";
 import test from "node:test";
 import { fault } from "#base/problems/fault";
+import { settingFault } from "#base/problems/fault-error";
 import type { Reading } from "#base/readings/reading";
 import { type Reception, WirelessSensor } from "#firmware-bridge/wireless/wireless-sensor";
 import { Fixture } from "./bridge-hardware-fixture.ts";
@@ -44,7 +46,7 @@ test("a wireless sensor fails after silence or lasting errors, until its next me
 
   device.hear({ values: [] });
   for (const state of ["ok", "failing"]) {
-    device.fail(fault("device-needs-broker"));
+    device.fail(settingFault("device-needs-broker"));
     assert.equal(await stateAfter(8_000), state);
   }
 

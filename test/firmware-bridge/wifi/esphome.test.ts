@@ -14,8 +14,8 @@ import {
   esphomeSwitch,
   probeEsphome,
 } from "#firmware-bridge/wifi/esphome";
+import { textPattern } from "../../support/catalogue-texts.ts";
 import { ManualClock } from "../../support/manual-time.ts";
-import { problemPattern } from "../../support/problems.ts";
 import { until } from "../../support/until.ts";
 
 const MAC = "06:35:69:ab:f6:79";
@@ -134,12 +134,12 @@ test("a device isn't switched if its MAC address differs or it doesn't use the k
   const { switchFor, isFree } = await serve(context);
   await assert.rejects(
     switchFor({ mac: "06:00:00:00:00:01" }).switch("on", 0),
-    problemPattern("device-address-taken"),
+    textPattern("diagnoses", "device-address-taken"),
   );
   for (const password of [KEY, "no key"]) {
     await assert.rejects(
       switchFor({ password }).switch("on", 0),
-      problemPattern("board-key-unused"),
+      textPattern("diagnoses", "board-key-unused"),
     );
   }
   await isFree();

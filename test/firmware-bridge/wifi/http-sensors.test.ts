@@ -5,12 +5,12 @@ import { problemSentence } from "#base/problems/sentence";
 import { airGradient } from "#firmware-bridge/wifi/airgradient";
 import { probeShelly, shellySensor } from "#firmware-bridge/wifi/shelly-sensor";
 import type { WirelessDriver } from "#firmware-bridge/wireless/wireless-sensor";
+import { textPattern } from "../../support/catalogue-texts.ts";
 import { PlugNetwork } from "../../support/fakes/plug-network.ts";
 import { FakePlug, type PlugModel, type PlugOptions } from "../../support/fakes/plugs.ts";
 import { json } from "../../support/fakes/shelly-api.ts";
 import { AIRGRADIENT, FIRST_SENSORS, LATER_SENSORS } from "../../support/fakes/wifi-sensors.ts";
 import { ManualClock, ManualTimers } from "../../support/manual-time.ts";
-import { problemPattern } from "../../support/problems.ts";
 import { settle } from "../../support/settle.ts";
 
 const CONFIG = { name: "a", updateIntervalMs: 10_000, address: "one", mac: "A8032ABE54DC" };
@@ -128,5 +128,5 @@ test("an AirGradient reports compensated values, and a missing field counts as f
   assert.deepEqual(await next(), { ...values, ".co2": Number.NaN });
 
   measures = { ...AIRGRADIENT, serialno: "ecda3b000002" };
-  assert.match(String(await next()), problemPattern("device-address-taken"));
+  assert.match(String(await next()), textPattern("diagnoses", "device-address-taken"));
 });

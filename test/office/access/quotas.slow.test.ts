@@ -3,7 +3,7 @@ import test from "node:test";
 import { TOKEN_ROWS_MAX, VISITOR_ROWS_MAX } from "#office/access/quotas";
 import { targetChange } from "#office/rooms/changes";
 import { targetTable } from "#office/rooms/tables";
-import { faultsOf } from "../../support/problems.ts";
+import { limitFaultsOf } from "../../support/problems.ts";
 import { fill, onePi, VISITOR } from "./small-office.ts";
 
 const target = (room: string) => targetChange(room, "temperature", 21, null);
@@ -19,7 +19,7 @@ test("an API token can fill only its own quota, and can still change its rows", 
 
   await pi.change(targets, rui);
   await assert.rejects(pi.change([target("lab")], rui), { status: 507 });
-  assert.equal(faultsOf(pi.context.faults(), "token-quota-full").length, 1);
+  assert.equal(limitFaultsOf(pi.context.faults(), "token-quota-full").length, 1);
   await pi.change(targets.slice(0, 1), rui);
   await pi.change([target("lab")], eva);
 });
@@ -37,7 +37,7 @@ test("all visitors share one quota, which doesn't affect API tokens", async (con
 
   await assert.rejects(pi.change([target("lab")], VISITOR), { status: 507 });
 
-  assert.equal(faultsOf(pi.context.faults(), "visitor-quota-full").length, 1);
+  assert.equal(limitFaultsOf(pi.context.faults(), "visitor-quota-full").length, 1);
   await pi.change([target("lab")], token);
 });
 

@@ -127,10 +127,10 @@ test("a Pi throttles updates of a fault's figures, and keeps the worst faults if
 
   const long = "é".repeat(1_000);
   for (const file of "abcdefghij") faults.push(fault("file-damaged", { file: file + long }));
-  faults.push(fault("history-failing", { reason: long }));
+  faults.push(fault("store-failing", { reason: long }));
   await office.run(POLL_MS);
   const types = (await alertsAt(hall)).map(({ type }) => type);
-  assert.deepEqual(types.slice(0, 3), ["history-failing", "disk-low", "too-many-problems"]);
+  assert.deepEqual(types.slice(0, 3), ["store-failing", "disk-low", "limit-reached"]);
 });
 
 test("a fault of an unknown type shows its sender's text, but invalid and room faults are ignored", async (context) => {

@@ -5,6 +5,7 @@ import assert from "node:assert/strict";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import test, { type TestContext } from "node:test";
+import type { DiagnosisCode } from "#base/problems/diagnoses";
 import type { ProblemType } from "#base/problems/problem-types";
 import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { BrokerConnection } from "#integrations/mqtt/mqtt";
@@ -33,11 +34,16 @@ async function labAndHall(context: TestContext) {
     const alerts = await hall.call<AlertDocument[]>("GET /v1/alerts");
     // Leave out the problems of rooms, which are only consequences of the other problems.
     const causes = alerts.filter(({ subject }) => subject.kind !== "room");
-    return causes.map(({ type }) => type).sort();
+    return causes
+      .map(({ type, diagnosis }) => (type === "device-misconfigured" ? diagnosis?.code : type))
+      .sort();
   };
 
   /** Lets time pass until the alerts have exactly these types. */
-  const listed = async (wanted: readonly ProblemType[], limitMs: Millis = 2 * MINUTE_MS) => {
+  const listed = async (
+    wanted: readonly (ProblemType | DiagnosisCode)[],
+    limitMs: Millis = 2 * MINUTE_MS,
+  ) => {
     for (let ranMs = 0; ranMs < limitMs; ranMs += STEP_MS) {
       steps.each();
       await office.run(STEP_MS);
@@ -48,7 +54,7 @@ async function labAndHall(context: TestContext) {
 
   /** Asserts that the alerts appear after `cause` is called, and disappear after `repair`. */
   const comesAndGoes = async (
-    wanted: readonly ProblemType[],
+    wanted: readonly (ProblemType | DiagnosisCode)[],
     cause: () => unknown,
     repair: () => unknown,
     limitMs?: Millis,

@@ -10,7 +10,7 @@ import { explainInEnglish } from "#office/control/shared/actuator-reason";
 import { roomsFeature } from "#office/rooms/feature";
 import { thermostatTable } from "#office/rooms/targets/tables";
 import { MemoryOffice, type MemoryPi, type Sender } from "../../support/memory-office.ts";
-import { faultsOf, problemPattern } from "../../support/problems.ts";
+import { faultsOf, limitFaultsOf, problemPattern } from "../../support/problems.ts";
 
 const LOOSE_LIMITS = { min_run_time: "0s", min_off_time: "0s", max_run_time: "4h" };
 const HEATER = { name: "heater", kind: "heating", platform: "relay", pin: 17, ...LOOSE_LIMITS };
@@ -376,7 +376,7 @@ test("a Pi with too many actuators keeps fewer switch events for each, and repor
     "off",
     "on",
   ]);
-  const [found] = faultsOf(lab.context.faults(), "too-many-actuators");
+  const [found] = limitFaultsOf(lab.context.faults(), "too-many-actuators");
   assert.deepEqual(found?.figures, { count: 130, kept: 3 });
 });
 

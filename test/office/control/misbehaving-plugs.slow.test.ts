@@ -6,6 +6,7 @@ import test from "node:test";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
 import type { AlertDocument } from "#office/alerts/schemas";
 import { controlFeature } from "#office/control/feature";
+import { textPattern } from "../../support/catalogue-texts.ts";
 import { problemPattern } from "../../support/problems.ts";
 import { ADDRESS, heatedByPlug, MODELS, PAUSE_MS, RUN_MS } from "./plug-office.ts";
 
@@ -103,7 +104,7 @@ for (const model of MODELS) {
     office.lan.swap(ADDRESS, "192.0.2.51");
     await run(15 * SECOND_MS);
     assert.equal((await shown()).state, null);
-    assert.match((await shown()).problem ?? "", problemPattern("device-address-taken"));
+    assert.match((await shown()).problem ?? "", textPattern("diagnoses", "device-address-taken"));
 
     lab.kill();
     await run(5 * MINUTE_MS);

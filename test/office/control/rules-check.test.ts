@@ -18,18 +18,18 @@ const HEATER = { actuators: [{ ...AT_ONCE, name: "heater", kind: "heating" }] };
 async function problemWith(pi: MemoryPi, rule: object) {
   await pi.setOffice({ rules: { cold: { kind: "temperature", below: 7, ...rule } } });
   const alerts = await pi.call<AlertDocument[]>("GET /v1/alerts");
-  return faultsOf(alerts, "rule-ignored", "rule-without-device");
+  return faultsOf(alerts, "rule-ignored");
 }
 
 test("a rule that matches no device is reported as a problem", async (context) => {
   const pi = await new MemoryOffice(context).add("lab-0", "lab", LAMP);
   assert.deepEqual(await problemWith(pi, { switch: "lamp" }), []);
   assert.deepEqual(await problemWith(pi, { switch: "lmp" }), [
-    fault("rule-without-device", { device: "lmp" }),
+    fault("rule-ignored", { device: "lmp" }),
   ]);
   assert.deepEqual(await problemWith(pi, { switch: "light", room: "lab" }), []);
   assert.deepEqual(await problemWith(pi, { switch: "light", room: "hall" }), [
-    fault("rule-without-device", { device: "light" }),
+    fault("rule-ignored", { device: "light" }),
   ]);
 });
 

@@ -70,7 +70,7 @@ for (const [name, settings] of Object.entries(PLUGS)) {
     const { plug, shownAfter } = await heatedLab(context, settings);
     plug.answers = "nothing";
     const { brief, alert = assert.fail("no alert") } = await shownAfter(MINUTE_MS, 28);
-    assert.equal(brief, "null, heating, plug-silent");
+    assert.equal(brief, "null, heating, command-unconfirmed");
     assert.match(alert.text, MAY_BE_ON);
     assert.equal(alert.figures.may_be_on, 1);
     assert.match((await shownAfter(4 * MINUTE_MS, 28)).alert?.text ?? "", MAY_BE_ON);
@@ -116,7 +116,7 @@ test("a plug that dies while it is off is reported, but not as on", async (conte
   await shownAfter(20 * SECOND_MS, 28);
   plug.answers = "nothing";
   const { brief, alert } = await shownAfter(6 * MINUTE_MS, 28);
-  assert.equal(brief, "null, idle, plug-silent");
+  assert.equal(brief, "null, idle, command-unconfirmed");
   assert.doesNotMatch(alert?.text ?? "", MAY_BE_ON);
 });
 

@@ -68,7 +68,7 @@ test("a device is read before and after a command, with only one call in progres
 });
 
 test("an unreachable device gets no command, and is not read again at once", () => {
-  const failed = { type: "read-failed", fault: fault("device-hanging") } as const;
+  const failed = { type: "read-failed", fault: fault("device-offline") } as const;
 
   assert.deepEqual(play([COLD, failed, COLD]), [
     "reading unknown read",

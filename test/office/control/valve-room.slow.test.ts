@@ -211,7 +211,7 @@ test("a valve with two modes keeps its mode, and a doubtful mode or preset is re
   for (const [valve, problem] of [
     [{ mode: "heat" }, undefined],
     [{ mode: "auto" }, undefined],
-    [{ mode: "auto", preset: "" }, "valve-mode-auto"],
+    [{ mode: "auto", preset: "" }, "valve-mode-unknown"],
     [{ mode: "auto", preset: "schedule" }, "valve-preset"],
     [{ mode: "heat", preset: "on" }, "valve-preset"],
     [{ mode: "off" }, "valve-off"],

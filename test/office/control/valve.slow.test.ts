@@ -116,7 +116,7 @@ test("a sleeping valve is retried less and less often, and its late answer isn't
   await office.run(11 * MINUTE_MS);
   assert.deepEqual(sent, ["21", "23", "21", "21", "21", "21", "21", "21"]);
   assert.deepEqual(await brief(), ["on", null]);
-  assert.match((await shown()).problem ?? "", problemPattern("valve-unconfirmed"));
+  assert.match((await shown()).problem ?? "", problemPattern("command-unconfirmed"));
 
   change({ setpoint: 21 });
   await office.run(10 * SECOND_MS);

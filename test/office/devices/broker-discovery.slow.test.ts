@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { toStoredSettings } from "#office/devices/stored-settings";
 import { deviceTable } from "#office/devices/tables";
-import { faultsOf } from "../../support/problems.ts";
+import { limitFaultsOf } from "../../support/problems.ts";
 import "#firmware-bridge/mqtt/offers";
 import "#firmware-bridge/mqtt/sensor";
 import "#firmware-bridge/mqtt/switch";
@@ -117,7 +117,7 @@ test("only 64 of 500 discovered devices are listed at a time, and the Pi reports
 
   const first = await look();
   const faults = office.pis.flatMap((pi) => pi.context.faults());
-  assert.deepEqual(faultsOf(faults, "too-many-discovered-devices")[0]?.figures, { most: 64 });
+  assert.deepEqual(limitFaultsOf(faults, "too-many-discovered-devices")[0]?.figures, { most: 64 });
 
   await adopt(first.slice(0, 3));
   const second = await look();

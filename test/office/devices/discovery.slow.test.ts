@@ -12,7 +12,7 @@ import { toStoredSettings } from "#office/devices/stored-settings";
 import { deviceTable, discoveredTable, successorTable } from "#office/devices/tables";
 import { RegisterChip } from "../../support/fakes/i2c.ts";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
-import { faultsOf } from "../../support/problems.ts";
+import { limitFaultsOf } from "../../support/problems.ts";
 
 const PROBE = "28-0316a2795f3c";
 const folderOf = (id: string) => `/sys/bus/w1/devices/${id}`;
@@ -181,7 +181,7 @@ test("a Pi lists at most 64 discovered devices, and says so", async (t) => {
   const { lab, found } = await twoPis(t);
   for (let port = 0; port < 70; port++) lab.files.put("/dev/serial/by-id", { [`usb-${port}`]: "" });
   assert.equal((await found()).length, 64);
-  assert.deepEqual(faultsOf(lab.context.faults(), "too-many-discovered-devices")[0]?.figures, {
+  assert.deepEqual(limitFaultsOf(lab.context.faults(), "too-many-discovered-devices")[0]?.figures, {
     most: 64,
   });
 });

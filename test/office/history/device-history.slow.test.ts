@@ -11,7 +11,7 @@ import { roomsFeature } from "#office/rooms/feature";
 import { passagesTable } from "#office/rooms/tables";
 import { simRemoval } from "../../simulator/trust.ts";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
-import { faultsOf } from "../../support/problems.ts";
+import { limitFaultsOf } from "../../support/problems.ts";
 
 async function threePis(context: TestContext) {
   const office = new MemoryOffice(context);
@@ -124,16 +124,15 @@ test("other Pis report that a Pi has too many series, until the cause is gone", 
     lab.measure(21, { sensor: `s${index}` });
   lab.measure(21, { sensor: "new" });
   await office.run(20_000);
-  assert.deepEqual(faultsOf(problems(), "too-many-series")[0]?.figures, { device: "new" });
+  assert.deepEqual(limitFaultsOf(problems(), "too-many-series")[0]?.figures, { device: "new" });
 
   await office.run(6 * MINUTE_MS);
-  assert.deepEqual(faultsOf(problems(), "too-many-series"), []);
+  assert.deepEqual(limitFaultsOf(problems(), "too-many-series"), []);
 });
 
 test("a Pi reports a fault if it has too many doors or too many room names", async (context) => {
   const pi = await new MemoryOffice(context).add("lab-pi", "lab");
-  const failed = () =>
-    pi.context.faults().flatMap(({ type }) => (type.startsWith("too-many") ? type : []));
+  const failed = () => pi.context.faults().flatMap(({ figures }) => figures.limit ?? []);
   const add = (index: number) => {
     const door = { room: `room-${index}`, sensor: "door" };
     pi.use(roomsFeature).directory.name(door.room, { name: `Room ${index}` });

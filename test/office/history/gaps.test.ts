@@ -7,7 +7,7 @@ import { historyFeature } from "#office/history/feature";
 import { recordOfFault } from "#office/nodes/fault-record";
 import { MemoryOffice } from "../../support/memory-office.ts";
 
-const SILENT = recordOfFault(fault("device-hanging"));
+const SILENT = recordOfFault(fault("device-offline"));
 const CHATTY = recordOfFault(fault("sensor-flooding"));
 
 type Event = "measures" | "fails" | "chatters" | "recovers";

@@ -98,7 +98,7 @@ test("a Pi that rolls back stops the rollout, and only tries again in a new roll
   first.updater.end("rolled_back", "stopped");
   await first.start();
   await run(5 * MINUTE_MS);
-  assert.deepEqual([await alerts(), requests()], [["update-rolled-back"], [1, 0, 0]]);
+  assert.deepEqual([await alerts(), requests()], [["update-stopped"], [1, 0, 0]]);
   assert.deepEqual((await rowOf(first)).failure?.log, ["last line"]);
   const seen = await last.call("GET /v1/updates", undefined, { ip: "192.168.1.9" });
   assert.doesNotMatch(JSON.stringify(seen), /last line/);
@@ -120,7 +120,7 @@ test("a Pi that goes offline during its update stops the rollout until it is res
   await start();
   first.kill("powerCut");
   await run(7 * MINUTE_MS);
-  assert.deepEqual((await alerts()).sort(), ["pi-offline", "update-vanished"]);
+  assert.deepEqual((await alerts()).sort(), ["pi-offline", "update-stopped"]);
   assert.deepEqual(requests(), [1, 0, 0]);
 
   await resume();
@@ -190,7 +190,7 @@ test("a stuck Pi can't choose the version, and only delays a rollout until it is
 
   await start();
   await run(HOUR_MS);
-  assert.deepEqual([await alerts(), requests()], [["update-stuck"], [0, 0, 0]]);
+  assert.deepEqual([await alerts(), requests()], [["update-stopped"], [0, 0, 0]]);
 
   await resume();
   const { round = "" } = updateTable.get(first.context.replica, ONLY) ?? {};

@@ -209,7 +209,7 @@ async function checkDiscovery(site: Site): Promise<void> {
   for (const { id } of discoveredDevices)
     await site.followGuide("devices adopt", { DEVICE_ID: id });
   await site.obeys("valve", { occupiedHeatingSetpoint: FROST * 100, systemMode: MODE_AUTO });
-  await site.shows("valve", { problem: problemSentence(fault("valve-mode-auto"), "en") });
+  await site.shows("valve", { problem: problemSentence(fault("valve-mode-unknown"), "en") });
 
   await site.followGuide("regulates_in");
   await site.valveHas(FROST);

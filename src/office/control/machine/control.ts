@@ -62,7 +62,7 @@ export interface ControlPorts {
   readonly onAnswer: () => void;
 }
 
-/** Waits for a device's response. Rejects with the fault `device-hanging` after `ANSWER_MS_MAX`. */
+/** Waits for a device's response. Rejects with the fault `device-offline` after `ANSWER_MS_MAX`. */
 export function awaitAnswer<T>(timers: Timers, answer: Promise<T>): Promise<T> {
-  return withDeadline(timers, ANSWER_MS_MAX, answer, () => new FaultError(fault("device-hanging")));
+  return withDeadline(timers, ANSWER_MS_MAX, answer, () => new FaultError(fault("device-offline")));
 }

@@ -89,7 +89,7 @@ function failureOf(machine: SwitchMachine): Fault | undefined {
   if (commands.failure !== undefined) return commands.failure;
 
   const isOverdue = checkedMs - commands.unconfirmedSinceMs >= CONFIRM_MS_MAX;
-  return isOverdue ? fault("plug-silent") : undefined;
+  return isOverdue ? fault("command-unconfirmed") : undefined;
 }
 
 /** Whether the device has reported being off for a while, but is still drawing power. */

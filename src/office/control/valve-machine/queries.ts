@@ -58,8 +58,8 @@ export function faultOf(machine: ValveMachine): Fault | undefined {
   if (cause !== undefined) return cause;
 
   const isConfirmationOverdue = checkedMs - differsSinceMs > SLEEP_MS_MAX;
-  if (device.type === "unit") return isConfirmationOverdue ? fault("unit-unconfirmed") : undefined;
-  if (isConfirmationOverdue) return fault("valve-unconfirmed");
+  if (isConfirmationOverdue) return fault("command-unconfirmed");
+  if (device.type === "unit") return undefined;
   // If the room stays far from its target, `side` names the fault: too cold or too warm.
   return device.watch.name === "stuck" ? fault(device.watch.side) : undefined;
 }

@@ -115,7 +115,7 @@ export class Imports {
   }
 
   faults(): readonly Fault[] {
-    return this.lacksSpace ? [fault("import-incomplete")] : [];
+    return this.lacksSpace ? [fault("history-full")] : [];
   }
 
   private async catchUp(): Promise<void> {

@@ -8,7 +8,7 @@
 
 import { groupBy } from "#base/group-by";
 import type { Diagnosis } from "#base/problems/diagnosis";
-import { type Fault, fault } from "#base/problems/fault";
+import { type Fault, fault, limitFault } from "#base/problems/fault";
 import { diagnosisOfError } from "#base/problems/fault-error";
 import type { Service } from "#base/service";
 import { messageOf } from "#base/time/deadline";
@@ -135,7 +135,7 @@ export class HostScan implements Service {
     const nowMs = this.context.clock.monotonicMs();
     // `fullMs` is when a host was last left out for lack of space.
     const isFull = this.listScans().some(({ hosts }) => nowMs - hosts.fullMs < HOUR_MS);
-    return isFull && record === "all" ? [fault("too-many-hosts", { most: HOSTS_MAX })] : [];
+    return isFull && record === "all" ? [limitFault("too-many-hosts", { most: HOSTS_MAX })] : [];
   }
 
   /** Call this when the office's settings or this machine's networks have changed. */

@@ -10,7 +10,7 @@
 
 import { equalBytes } from "#base/bytes/bytes";
 import { groupBy } from "#base/group-by";
-import { fault } from "#base/problems/fault";
+import { limitFault } from "#base/problems/fault";
 import type { Service } from "#base/service";
 import { roomKey } from "#base/text/room-name";
 import { MINUTE_MS, type Millis, SECOND_MS, WALL_MS_MAX } from "#base/time/time";
@@ -303,7 +303,7 @@ export class Sightings implements Service {
     const firstDropped = sorted[kept.length];
     if (firstDropped?.state === "here") {
       // A host that is present had to be dropped, so report that as a problem.
-      this.context.counters.reached(fault("too-many-reported-hosts", { most }));
+      this.context.counters.reached(limitFault("too-many-reported-hosts", { most }));
     }
     return kept;
   }

@@ -10,7 +10,7 @@
 
 import type { Change } from "#base/change";
 import type { NodeId } from "#base/id";
-import { fault } from "#base/problems/fault";
+import { limitFault } from "#base/problems/fault";
 import type { Service } from "#base/service";
 import { nameOfRoomKey, roomKey } from "#base/text/room-name";
 import { SECOND_MS } from "#base/time/time";
@@ -230,7 +230,7 @@ export class RoomDirectory implements Service {
 
     const [firstDropped] = rooms.splice(CONFIGURED_ROOMS_MAX);
     if (firstDropped)
-      context.counters.reached(fault("too-many-rooms", { room: firstDropped.room }));
+      context.counters.reached(limitFault("too-many-rooms", { room: firstDropped.room }));
 
     const text = JSON.stringify(rooms);
     if (text === this.written) return;

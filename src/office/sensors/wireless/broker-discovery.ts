@@ -5,7 +5,7 @@
 // Watercooler can use it.
 
 import type { NodeId } from "#base/id";
-import { fault } from "#base/problems/fault";
+import { limitFault } from "#base/problems/fault";
 import { rendezvous } from "#base/rendezvous";
 import type { MqttDiscovery } from "#firmware-bridge/mqtt/discovery";
 import {
@@ -61,7 +61,7 @@ export class BrokerDiscovery {
     }
 
     const { devices, failure, isFull } = this.discovery;
-    if (isFull) context.counters.reached(fault("too-many-announced-devices"));
+    if (isFull) context.counters.reached(limitFault("too-many-announced-devices"));
     const announced = [...devices.values()].filter(({ isAnnounced }) => isAnnounced);
     const offers: DetectedDevice[] = announced.flatMap((device): DetectedDevice[] =>
       offersOf(device),

@@ -30,7 +30,7 @@ export interface Step extends ValveStep {
   readonly nowMs: number;
 }
 
-export const FAULT = fault("device-hanging");
+export const FAULT = fault("device-offline");
 const STEPS = 150;
 const PAUSES_MS = [0, SECOND_MS, 5 * SECOND_MS, 40 * SECOND_MS, 20 * MINUTE_MS];
 const AFTER_FREEZE = { ...NO_COMPETITORS, wasFrozenSince: () => true };

@@ -22,7 +22,7 @@ const problemsOn = (pi: MemoryPi) =>
   pi
     .use(alertsFeature)
     .list()
-    .map(({ type }) => type);
+    .map(({ type, figures }) => figures.limit ?? type);
 const manyLines = (count: number) =>
   Array.from(
     { length: count },
