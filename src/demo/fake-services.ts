@@ -20,10 +20,9 @@ export async function serveOutside(
   ended: AbortSignal,
 ): Promise<string> {
   const server = createServer(async (request, response) => {
-    // The webhook receives JSON with a `room` and a `text`. A calendar request has no body, so both
-    // are undefined.
-    const { room, text: message } = mappingOf(parseJson(await text(request).catch(() => "")));
-    if (message) show(visibleText([room, message].filter(Boolean).join(": ")));
+    // The webhook receives JSON with a `text`. A calendar request has no body.
+    const { text: message } = mappingOf(parseJson(await text(request).catch(() => "")));
+    if (message) show(String(message).split("\n").map(visibleText).join("\n  "));
 
     response.setHeader("Connection", "close");
     response.end(request.method === "GET" ? calendarOf(day, request.url?.slice(1)) : "");

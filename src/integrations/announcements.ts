@@ -7,20 +7,23 @@
 
 import { utf8 } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
+import { currentAlertId } from "#base/problems/former-types";
 import type { Millis } from "#base/time/time";
 import type { Content } from "./notifier.ts";
-import { RECORD_ID_MAX, REPLACED_MAX, TOPIC_BYTES_MAX, TOPICS_BYTES_MAX } from "./tables.ts";
+import {
+  type announcedTable,
+  RECEIPTS_MAX,
+  RECORD_ID_MAX,
+  REPLACED_MAX,
+  TOPIC_BYTES_MAX,
+  TOPICS_BYTES_MAX,
+} from "./tables.ts";
 
 /** The space that we allow for encoding a topic, in addition to its text. */
 const TOPIC_OVERHEAD_BYTES = 2;
 
 /** A row of `announcedTable`. */
-export interface AnnouncementRecord {
-  readonly id: number;
-  /** The IDs of the records that the writer knew. This record supersedes them. */
-  readonly replaces: readonly number[];
-  readonly topics: readonly string[];
-}
+export type AnnouncementRecord = Parameters<typeof announcedTable.encode>[0];
 
 export interface RecordOfPi extends AnnouncementRecord {
   /** The Pi that wrote the record. */
@@ -31,22 +34,26 @@ export interface RecordOfPi extends AnnouncementRecord {
 export interface News {
   readonly begun: readonly string[];
   readonly ended: readonly string[];
+  /** The receipts of the episodes that the message reports. */
+  readonly receipts?: readonly number[];
+  /** The receipts that a full record must not drop, because their episodes still exist. */
+  readonly needed?: readonly number[];
   /** Builds the message. If this is omitted, the record is updated and nothing is sent. */
   readonly content?: () => Content | Promise<Content>;
 }
 
-/** Whether this Pi sends a destination's messages now, or would take over from the Pi that does. */
-export type AnnouncerRole = "announcer" | "standby";
+/** What a destination has been told. A receipt is the hash of a recorded episode of an alert. */
+export interface Sent {
+  readonly topics: readonly string[];
+  readonly receipts: ReadonlySet<number>;
+}
 
 /** Decides what to announce for one type of notification. `nowMs` is on the monotonic clock. */
 export interface NewsSource {
-  /**
-   * Updates the source's timing. Every Pi calls this, so that any Pi can take over. It is always
-   * called before `next`.
-   */
-  watch?(announced: readonly string[], nowMs: Millis, role: AnnouncerRole): void;
+  /** Returns the receipts with which a record starts, so that the past isn't sent. */
+  listPast?(topics: readonly string[]): readonly number[];
   /** Returns the next news, or undefined if there is none. Only the announcer calls this. */
-  next(announced: readonly string[], nowMs: Millis): News | undefined;
+  next(sent: Sent, nowMs: Millis): News | undefined;
 }
 
 /**
@@ -58,7 +65,13 @@ export function currentRecords(records: readonly RecordOfPi[]): readonly RecordO
 }
 
 export function listAnnouncedTopics(records: readonly RecordOfPi[]): readonly string[] {
-  return [...new Set(currentRecords(records).flatMap(({ topics }) => topics))];
+  return [...new Set(currentRecords(records).flatMap(({ topics }) => topics.map(currentAlertId)))];
+}
+
+/** Combines the current records. */
+export function readSent(records: readonly RecordOfPi[]): Sent {
+  const receipts = new Set(currentRecords(records).flatMap((record) => record.receipts ?? []));
+  return { topics: listAnnouncedTopics(records), receipts };
 }
 
 /**
@@ -78,16 +91,19 @@ export function chooseAnnouncer(
 /** Builds the record that applies the news and supersedes all others. `random` is in [0, 1). */
 export function buildNextRecord(
   records: readonly RecordOfPi[],
-  { begun, ended }: News,
+  { begun, ended, receipts = [], needed = [] }: News,
   random: number,
 ): AnnouncementRecord {
-  const kept = listAnnouncedTopics(records).filter((topic) => !ended.includes(topic));
+  const sent = readSent(records);
+  const stillNeeded = needed.filter((receipt) => sent.receipts.has(receipt));
+  const kept = sent.topics.filter((topic) => !ended.includes(topic));
   // The current records come first, so that they are still superseded if the list is cut short.
   const ids = new Set([...currentRecords(records), ...records].map(({ id }) => id));
   return {
     id: Math.floor(random * RECORD_ID_MAX),
     replaces: [...ids].slice(0, REPLACED_MAX),
     topics: selectTopicsThatFit([], [...new Set([...kept, ...begun])]),
+    receipts: [...new Set([...receipts, ...stillNeeded, ...sent.receipts])].slice(0, RECEIPTS_MAX),
   };
 }
 

@@ -15,16 +15,17 @@ import { LASTING_MS } from "#base/problems/problem-types";
 import type { Service } from "#base/service";
 import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { AlertDocument } from "#office/alerts/schemas";
-import { AlertNews, type AlertSource } from "./alerts/alert-news.ts";
+import { AlertNews } from "./alerts/alert-news.ts";
 import { isReminderMark, Reminders } from "./alerts/reminders.ts";
 import {
-  type AnnouncerRole,
   buildNextRecord,
   chooseAnnouncer,
   currentRecords,
   listAnnouncedTopics,
   type News,
   type NewsSource,
+  type RecordOfPi,
+  readSent,
 } from "./announcements.ts";
 import type { IntegrationContext } from "./context.ts";
 import { Attempts, type Delivery, pauseMs, REFUSED_MS } from "./delivery.ts";
@@ -44,8 +45,8 @@ const CUT_OFF_MS = HOUR_MS;
 /** A Pi counts as cut off after this many failed attempts in a row, which take about 15 s. */
 const CUT_OFF_FAILURES = 5;
 /**
- * For this long after starting, a Pi leaves warnings to the Pis that have tracked the problems for
- * longer. A problem usually has to last for `LASTING_MS` before it is announced. This period ends
+ * For this long after starting, a Pi leaves warnings to the Pis that have already found the
+ * problems. A problem usually has to last for `LASTING_MS` before it is announced. This period ends
  * earlier, so that Pis that start together have agreed on the announcer by then.
  */
 const FRESH_MS = LASTING_MS - 30 * SECOND_MS;
@@ -73,7 +74,7 @@ const POLL_MS: Readonly<Record<JobType, Millis>> = {
 
 /** The delivery state of a job's current message. */
 interface Pending {
-  /** Identifies the message by its job, and by the topics that it begins and ends. */
+  /** Identifies the message by its job, and by its topics and receipts. */
   readonly messageKey: string;
   /** When this node first wanted to send the message. This is not used for scheduling. */
   readonly atWallMs: Millis;
@@ -94,6 +95,8 @@ interface Job {
   /** When to poll the source next, on the monotonic clock. */
   nextPollMs: Millis;
   pending?: Pending | undefined;
+  /** The receipts with which to start the record, and the IDs of the records that lack them. */
+  past?: { readonly recordIds: string; readonly receipts: readonly number[] } | undefined;
 }
 
 interface Destination {
@@ -111,8 +114,8 @@ interface Destination {
 export class Announcer implements Service {
   private readonly allDestinations: readonly Destination[];
   private readonly startedMs: Millis;
-  /** Caches the lists of problems, so that all jobs in one update share them. */
-  private problems: Partial<Record<AnnouncerRole, readonly AlertDocument[]>> = {};
+  /** Caches the list of problems, so that all jobs in one update share it. */
+  private problems: readonly AlertDocument[] | undefined;
 
   constructor(
     private readonly context: IntegrationContext,
@@ -135,6 +138,7 @@ export class Announcer implements Service {
   }
 
   start(): void {
+    this.update();
     this.context.records.every(CHECK_INTERVAL_MS, () => this.update());
   }
 
@@ -150,6 +154,19 @@ export class Announcer implements Service {
   isFresh(): boolean {
     const hasAlerts = this.notifiers.some(({ events }) => events.includes("warning"));
     return hasAlerts && this.context.clock.monotonicMs() - this.startedMs < FRESH_MS;
+  }
+
+  /** Whether a critical alert has destinations, but has reached none of them. */
+  hasUndeliveredAlarm(): boolean {
+    const records = currentRecords(this.context.records.allAnnouncements());
+    const sent = readSent(records);
+    // Until a record has receipts, there is no telling whether an ended alert was sent.
+    const hasReceipts = records.some(({ severity }) => severity === "critical");
+
+    return this.allDestinations
+      .flatMap(({ jobs }) => jobs)
+      .flatMap(({ source }) => (source instanceof Reminders ? source.news.listWaiting(sent) : []))
+      .some(({ endMs }) => hasReceipts || endMs === undefined);
   }
 
   faults(): readonly Fault[] {
@@ -203,7 +220,7 @@ export class Announcer implements Service {
 
     if (!readiness.isReady()) return;
 
-    this.problems = {};
+    this.problems = undefined;
     const keys: string[] = [];
     for (const destination of this.allDestinations) {
       const destinationId = destination.notifier.id();
@@ -228,26 +245,17 @@ export class Announcer implements Service {
     const { context } = this;
     if (type === "report") return reportNews(context);
 
-    const list: AlertSource = (role) => {
+    const list = () => {
       if (type !== "warning") return context.services.alerts.listOfRules(type);
 
-      this.problems[role] ??= this.listProblems(role);
-      return this.problems[role];
+      this.problems ??= context.services.alerts.listToAnnounce();
+      return this.problems;
     };
     const news = new AlertNews(context, notifier, type, list);
     return type === "critical" ? new Reminders(context, news) : news;
   }
 
-  /**
-   * Lists the problems to track. Only the announcer checks rooms, so a Pi that takes over starts
-   * timing the problems of rooms from zero.
-   */
-  private listProblems(role: AnnouncerRole): readonly AlertDocument[] {
-    const { alerts } = this.context.services;
-    return role === "announcer" ? alerts.listToAnnounce() : alerts.listWithoutRooms();
-  }
-
-  /** Updates a job's source, and sends its next message if this Pi is the announcer. */
+  /** Sends a job's next message if this Pi is the announcer. */
   private poll(destination: Destination, job: Job, key: string, destinationId: string): void {
     const { records, clock } = this.context;
     const announcements = records.announcements(key);
@@ -258,24 +266,29 @@ export class Announcer implements Service {
     if (ownRecord && !currentRecords(announcements).includes(ownRecord))
       records.deleteAnnouncement(key);
 
-    const announced = listAnnouncedTopics(announcements);
+    notePast(job, currentRecords(announcements));
+    if (nowMs - (destination.knownSinceMs ?? nowMs) < NEW_DESTINATION_MS) return;
+
     const candidates = records.findCapableNodes(destinationId);
     const announcer = chooseAnnouncer(
       announcements,
       job.type === "warning" ? records.preferLongRunning(candidates) : candidates,
     );
-    const role = announcer === records.self ? "announcer" : "standby";
-    job.source.watch?.(announced, nowMs, role);
-
-    const news = role === "announcer" ? job.source.next(announced, nowMs) : undefined;
-    // There is nothing to send. News without content only updates the record.
-    if (news?.content === undefined) {
+    if (announcer !== records.self) {
       job.pending = undefined;
-      if (news !== undefined) this.record(key, news);
       return;
     }
 
-    const messageKey = JSON.stringify([key, news.begun, news.ended]);
+    if (job.past) this.record(key, job, { begun: [], ended: [], receipts: job.past.receipts });
+    const news = job.source.next(readSent(records.announcements(key)), nowMs);
+    // There is nothing to send. News without content only updates the record.
+    if (news?.content === undefined) {
+      job.pending = undefined;
+      if (news !== undefined) this.record(key, job, news);
+      return;
+    }
+
+    const messageKey = JSON.stringify([key, news.begun, news.ended, news.receipts]);
     if (job.pending?.messageKey !== messageKey) {
       const atWallMs = Math.round(clock.wallMs());
       job.pending = { messageKey, atWallMs, state: "waiting", failures: 0, nextAttemptMs: nowMs };
@@ -288,7 +301,6 @@ export class Announcer implements Service {
 
     // Hold the message back until it is due, and while any of the limits applies.
     if (pending.state !== "waiting" || pending.nextAttemptMs > nowMs) return;
-    if (nowMs - (destination.knownSinceMs ?? nowMs) < NEW_DESTINATION_MS) return;
     const wasRecentlyCutOff = (pending.cutOffUntilMs ?? nowMs) > nowMs;
     if (wasRecentlyCutOff && this.context.services.nodes.isInSmallerPart()) return;
     if (sentMs.length >= PER_MINUTE_MAX) return;
@@ -297,7 +309,7 @@ export class Announcer implements Service {
     pending.state = "sending";
     void this.deliver(destination, news.content, pending).then((delivery) => {
       this.handleDelivery(destination, job, pending, delivery);
-      if (delivery.outcome === "delivered") this.record(key, news);
+      if (delivery.outcome === "delivered") this.record(key, job, news);
     });
   }
 
@@ -350,12 +362,10 @@ export class Announcer implements Service {
     );
   }
 
-  private record(key: string, news: News): void {
+  private record(key: string, { type }: Job, news: News): void {
     const { records, random } = this.context;
-    records.writeAnnouncement(
-      key,
-      buildNextRecord(records.announcements(key), news, random.next()),
-    );
+    const record = buildNextRecord(records.announcements(key), news, random.next());
+    records.writeAnnouncement(key, { ...record, severity: type === "report" ? undefined : type });
   }
 
   /** Returns the key of a job's records, which changes with the destination's filters. */
@@ -363,6 +373,23 @@ export class Announcer implements Service {
     const { id, rooms, kinds } = notifier;
     return this.context.records.idOf(`${id() ?? ""}${recipient}`, type, ...rooms, "/", ...kinds);
   }
+}
+
+/**
+ * Notes which episodes count as the past while a job has no receipts. They are those that had ended
+ * when the destination was added, or when a Pi with version 0.6.0 last wrote the record.
+ */
+function notePast(job: Job, current: readonly RecordOfPi[]): void {
+  const hasReceipts = current.length > 0 && current.every(({ receipts }) => receipts);
+  if (hasReceipts || job.type === "info" || !job.source.listPast) {
+    job.past = undefined;
+    return;
+  }
+
+  const recordIds = current.map(({ id }) => id).join();
+  if (job.past?.recordIds === recordIds) return;
+
+  job.past = { recordIds, receipts: job.source.listPast(listAnnouncedTopics(current)) };
 }
 
 /** Whether the last attempt failed, and a message is still waiting. */

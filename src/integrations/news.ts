@@ -50,7 +50,7 @@ export function reportNews(context: IntegrationContext): NewsSource {
     return { type: "report", text } as const;
   };
 
-  const next: NewsSource["next"] = (announced, nowMs) => {
+  const next: NewsSource["next"] = ({ topics: announced }, nowMs) => {
     // Forget the oldest reports. News without `content` updates the record, but sends nothing.
     if (announced.length > REPORTS_MAX)
       return { begun: [], ended: announced.slice(0, -REPORTS_MAX) };

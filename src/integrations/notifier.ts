@@ -4,27 +4,26 @@
 import { cutToBytes } from "#base/bytes/bytes";
 import type { Severity } from "#base/problems/order";
 import type { Kind } from "#base/readings/kind";
-import { nameOfRoomKey } from "#base/text/room-name";
 import { visibleText } from "#base/text/visible-text";
 import type { Delivery } from "./delivery.ts";
 
-/**
- * The content of a message. The fields from `room` to `unit` are only set for an `info` alert,
- * which is a rule's suggestion for one room, such as "Please open a window."
- */
+/** An alert as programs receive it. Only the alert of a rule has a reading. */
+export interface AlertFields {
+  readonly id: string;
+  readonly room: string | undefined;
+  readonly kind?: Kind;
+  readonly value?: number | boolean;
+  readonly unit?: string | undefined;
+  readonly started_at: string | null;
+  readonly resolved_at: string | null;
+}
+
+/** The content of a message. Reports and tests have no `severity` and no `alerts`. */
 export interface Content {
   readonly type: "alert" | "solved" | "report" | "test";
-  /** The severity of the alerts that began or were solved. */
-  readonly severity?: Severity;
+  readonly severity?: Severity | undefined;
   readonly text: string;
-  readonly room?: string;
-  readonly roomName?: string | undefined;
-  readonly kind?: Kind;
-  /** The reading that raised the alert, if it is known. */
-  readonly value?: number | boolean | undefined;
-  readonly unit?: string | undefined;
-  /** The IDs of the underlying problems of the alerts that began or were solved. */
-  readonly causes?: readonly string[];
+  readonly alerts?: readonly AlertFields[];
 }
 
 /** A message that is ready to send. Only one node of the office sends it. */
@@ -72,10 +71,9 @@ export function isUrgent({ type, severity }: Content): boolean {
   return type === "alert" && severity === "critical";
 }
 
-/** Returns a message as plain text, starting with the room's name if it has a room. */
-export function textOf({ room, roomName, text }: Content): string {
-  if (room === undefined) return cutToBytes(text, TEXT_BYTES_MAX);
-  return `${sanitiseLine(roomName ?? nameOfRoomKey(room))}: ${visibleText(text)}`;
+/** Returns a message's text, cut to a length that every destination accepts. */
+export function textOf({ text }: Content): string {
+  return cutToBytes(text, TEXT_BYTES_MAX);
 }
 
 /**
@@ -92,7 +90,8 @@ export function sanitiseLine(line: string): string {
 
 /** Returns a notification as JSON, for destinations that are programs. */
 export function documentOf(message: Notification): string {
-  const { type, severity, id, room, kind, text, value, unit, causes, node, atWallMs } = message;
+  const { type, severity, id, text, alerts, node, atWallMs } = message;
+  const { room, kind, value, unit } = alerts?.[0] ?? {};
   const at = new Date(atWallMs).toISOString();
   return JSON.stringify({
     type,
@@ -103,7 +102,8 @@ export function documentOf(message: Notification): string {
     text,
     value,
     unit,
-    causes,
+    causes: alerts?.map((alert) => alert.id),
+    alerts,
     node,
     node_name: message.nodeName,
     at,

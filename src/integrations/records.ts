@@ -96,7 +96,7 @@ export class IntegrationRecords {
 
   /**
    * Leaves out the nodes that have only just started (`fresh: 1`), unless that applies to all of
-   * them. They can't tell yet how long a problem has lasted.
+   * them. They may not have found all problems yet.
    */
   preferLongRunning(nodes: readonly NodeId[]): readonly NodeId[] {
     const { replica } = this.context;
@@ -129,6 +129,12 @@ export class IntegrationRecords {
 
       return { ...record, topics: record.topics.map(currentAlertId), by: state.origin };
     });
+  }
+
+  /** Returns the records of all destinations, including chats that this node isn't signed in to. */
+  allAnnouncements(): readonly RecordOfPi[] {
+    const rows = announcedTable.rows(this.context.replica);
+    return rows.map(({ value, origin }) => ({ ...value, by: origin }));
   }
 
   /**

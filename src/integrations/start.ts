@@ -10,6 +10,7 @@ import { Answerer } from "./chat/answerer.ts";
 import { replyTo } from "./chat/reply.ts";
 import type { ChatService } from "./chat/service.ts";
 import type { Integration, IntegrationContext } from "./context.ts";
+import type { HeartbeatContext } from "./heartbeat/heartbeat.ts";
 import { type Notifier, type Sender, textOf } from "./notifier.ts";
 import { describeIntegration, findOwnOutcome } from "./outcomes.ts";
 
@@ -33,7 +34,7 @@ export const EXPORTERS = {
 /** The integrations that run when their settings have a URL, by the key of those settings. */
 export const URL_INTEGRATIONS = {
   ...EXPORTERS,
-  heartbeat: async (context: IntegrationContext) =>
+  heartbeat: async (context: HeartbeatContext) =>
     (await import("./heartbeat/heartbeat.ts")).create(context),
 };
 
@@ -43,7 +44,6 @@ export async function startIntegrations(
 ): Promise<Service & Pick<Announcer, "test" | "states">> {
   const { config, records } = context;
   const chats = await createChats(context);
-  const others = await createUrlIntegrations(context);
 
   const notifiers: Notifier[] = [];
   for (const settings of config.notifications) {
@@ -51,10 +51,10 @@ export async function startIntegrations(
     notifiers.push({ ...(await createSender(settings, chats, context)), events, rooms, kinds });
   }
 
-  const integrations = [...chats, ...others];
   // The announcer sends notifications, and the answerer replies to questions in chats.
   const announcer = new Announcer(context, notifiers);
   const answerer = new Answerer(context, (question) => replyTo(question, context));
+  const integrations = [...chats, ...(await createUrlIntegrations({ ...context, announcer }))];
 
   // Tell the other nodes which external systems this node can reach, so that they can divide the
   // work. Each system is named by an ID that is the same on all nodes.
@@ -102,7 +102,7 @@ async function createChats(context: IntegrationContext): Promise<readonly ChatSe
   ].filter((chat) => chat !== undefined);
 }
 
-async function createUrlIntegrations(context: IntegrationContext): Promise<readonly Integration[]> {
+async function createUrlIntegrations(context: HeartbeatContext): Promise<readonly Integration[]> {
   const integrations: Integration[] = [];
   for (const name of Object.keys(URL_INTEGRATIONS) as (keyof typeof URL_INTEGRATIONS)[]) {
     if (context.config[name].url !== "") integrations.push(await URL_INTEGRATIONS[name](context));

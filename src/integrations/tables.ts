@@ -5,8 +5,9 @@
 // In a field such as `text(1, ID_LENGTH_MAX)`, the first argument is the field's number in the
 // encoded record, and the second is its maximum length or value.
 
-import { many, nested, optional, record, text, uint } from "#base/bytes/tlv";
+import { bytes, many, mapped, nested, oneOf, optional, record, text, uint } from "#base/bytes/tlv";
 import { diagnosisField } from "#base/problems/diagnosis-schema";
+import { SEVERITIES } from "#base/problems/order";
 import { singleKey, textKey } from "#mesh/tables/keys";
 import { singleWriterTable } from "#mesh/tables/single-writer-table";
 
@@ -33,8 +34,8 @@ export const systemsTable = singleWriterTable({
     configured: many(text(1, ID_LENGTH_MAX), SYSTEMS_MAX),
     failing: many(text(2, ID_LENGTH_MAX), SYSTEMS_MAX),
     /**
-     * Set to 1 for the first few minutes after the Pi starts. It doesn't know yet how long problems
-     * have lasted, so other Pis are preferred for sending warnings.
+     * Set to 1 for the first few minutes after the Pi starts. It may not have found all problems
+     * yet, so other Pis are preferred for sending warnings.
      */
     fresh: optional(uint(3, 1)),
     outcomes: many(nested(4, outcomeRecord), OUTCOMES_MAX),
@@ -42,10 +43,20 @@ export const systemsTable = singleWriterTable({
 });
 
 export const RECORD_ID_MAX = 2 ** 32;
-/** These three limits keep a record of `announcedTable` within the size of a replicated entry. */
+/** These four limits keep a record of `announcedTable` within the size of a replicated entry. */
 export const REPLACED_MAX = 128;
 export const TOPIC_BYTES_MAX = 240;
-export const TOPICS_BYTES_MAX = 7_000;
+export const TOPICS_BYTES_MAX = 4_800;
+export const RECEIPTS_MAX = 600;
+
+/** Packs 32-bit hashes into four bytes each. All supported processors are little-endian. */
+const receiptsField = mapped(
+  bytes(5, 4 * RECEIPTS_MAX),
+  (receipts: readonly number[]) => new Uint8Array(Uint32Array.from(receipts).buffer),
+  (packed) => [
+    ...new Uint32Array(Uint8Array.from(packed).buffer, 0, Math.floor(packed.length / 4)),
+  ],
+);
 
 /**
  * The topics, such as alerts, that were announced to a destination and haven't ended. Each record
@@ -59,6 +70,9 @@ export const announcedTable = singleWriterTable({
     id: uint(1, RECORD_ID_MAX),
     replaces: many(uint(2, RECORD_ID_MAX), REPLACED_MAX),
     topics: many(text(3, TOPIC_BYTES_MAX), TOPICS_BYTES_MAX / 2),
+    // Version 0.6.0 ignores these two fields, and writes records without them.
+    severity: optional(oneOf(4, SEVERITIES)),
+    receipts: optional(receiptsField),
   }),
   durability: "durable",
   // When another Pi is removed, this Pi takes over the records that `kept` returns. Otherwise, the

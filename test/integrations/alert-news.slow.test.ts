@@ -1,5 +1,4 @@
-// Tests which alert messages a destination receives, and when. An "effect" is a problem that is
-// caused by another one, such as a thermostat that pauses because its Pi has stopped.
+// Tests which alert messages a destination receives, and when.
 
 import assert from "node:assert/strict";
 import test from "node:test";
@@ -13,9 +12,9 @@ import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/t
 import { AlertNews } from "#integrations/alerts/alert-news";
 import type { IntegrationContext } from "#integrations/context";
 import { type Notifier, sanitiseLine } from "#integrations/notifier";
+import type { Episode, EpisodeRow } from "#office/alerts/history/episodes";
 import { problemTitle } from "#office/alerts/shared/title";
 import { pattern } from "../support/catalogue-texts.ts";
-import { sentenceOf } from "../support/problems.ts";
 import { ALERT, alertMessage, SOLVED, solvedMessage } from "./alert-messages.ts";
 
 const english = textsIn("en", "alert-messages");
@@ -25,7 +24,6 @@ const ROOMS = [
   { room: "west", name: "West", floor: "2" },
 ];
 const STOPPED = problem(fault("pi-stopped"));
-const FAILING = fault("device-failing", { detail: "no answer" });
 
 /**
  * The problem types that are never sent to a destination. They are listed by hand, so that the test
@@ -44,10 +42,10 @@ const WITHHELD = [
   ...["room-silent", "reading-stale"],
 ];
 
-function problem(found: Fault, cause?: string): Problem {
+function problem(found: Fault): Problem {
   const kind = rulesOf(found.type).subject;
   if (kind === "office") return problemOf(found, { subject: THE_OFFICE, room: "" });
-  return problemOf(found, { subject: { kind, id: "it", name: "Thing" }, room: "lab", cause });
+  return problemOf(found, { subject: { kind, id: "it", name: "Thing" }, room: "lab" });
 }
 
 function device(id: string, room: string, detail = "off"): Problem {
@@ -58,11 +56,12 @@ function device(id: string, room: string, detail = "off"): Problem {
 /** Creates a destination in a fake office, whose problems and time the test controls. */
 function destination(to: Partial<Notifier> = {}, language = "en") {
   const office = { problems: [] as readonly Problem[], canTell: true, seen: [] as Problem[] };
+  let episodes: readonly Episode[] = [];
   const alerts = {
     list: () =>
       office.problems.map((alert) => ({ started_at: "", silenced_until: null, ...alert })),
-    listRecent: () => [],
-    findResolved: () => undefined,
+    listEpisodes: () => episodes,
+    isSilenced: () => false,
     isStillWatched: () => true,
     subject: (kind: string, id: string) => {
       const seen = office.seen.find(({ subject }) => subject.kind === kind && subject.id === id);
@@ -72,23 +71,44 @@ function destination(to: Partial<Notifier> = {}, language = "en") {
   const context = {
     config: { office: { language, temperature_unit: "C" } },
     records: { self: "self" },
-    services: { alerts, office: { knownRooms: () => ROOMS } },
+    services: {
+      alerts,
+      office: { knownRooms: () => ROOMS },
+      nodes: { time: { nowMs: () => nowMs } },
+    },
   } as unknown as IntegrationContext;
 
   const notifier = { name: "slack #all", chat: "slack", rooms: [], ...to } as unknown as Notifier;
   const source = new AlertNews(context, notifier, "warning", alerts.list);
   let announcedTopics: readonly string[] = [];
+  const receipts = new Set<number>();
   let nowMs = 0;
+
+  const record = (problems: readonly Problem[]) => {
+    const isAmong = (list: readonly Problem[], { id }: Problem) =>
+      list.some((one) => one.id === id);
+    const begun = problems
+      .filter((alert) => !isAmong(office.problems, alert))
+      .map((alert) => {
+        const row = { value: { id: alert.id, startMs: nowMs } } as EpisodeRow;
+        return { alert, startMs: nowMs, rows: [row] };
+      });
+    const earlier = episodes.map((episode) =>
+      isAmong(problems, episode.alert) ? episode : { endMs: nowMs, ...episode },
+    );
+    episodes = [...begun, ...earlier];
+  };
 
   /** Lets `spanMs` pass while exactly these problems exist, and returns the messages sent. */
   const during = async (spanMs: Millis, ...problems: readonly Problem[]) => {
+    record(problems);
     office.problems = problems;
     office.seen.push(...problems);
     const texts: string[] = [];
     for (const endMs = nowMs + spanMs; nowMs < endMs; nowMs += STEP_MS) {
-      source.watch(announcedTopics, nowMs, "announcer");
-      const news = source.next(announcedTopics, nowMs);
+      const news = source.next({ topics: announcedTopics, receipts }, nowMs);
       if (news === undefined) continue;
+      for (const receipt of news.receipts ?? []) receipts.add(receipt);
       if (news.content) texts.push((await news.content()).text);
       announcedTopics = [
         ...announcedTopics.filter((topic) => !news.ended.includes(topic)),
@@ -190,46 +210,6 @@ test("failures that are far apart, or follow a long one, don't add up", async ()
   }
 });
 
-test("an effect only gets its own message if it outlasts its cause", async () => {
-  const { during } = destination();
-  const paused = fault("thermostat-paused");
-  assert.equal((await during(9 * MINUTE_MS, STOPPED, problem(paused, STOPPED.id))).length, 1);
-  assert.deepEqual(await during(MINUTE_MS / 2, problem(paused)), []);
-  assert.deepEqual(await during(MINUTE_MS, problem(paused)), [
-    alertMessage("Thing", sentenceOf("thermostat-paused")),
-  ]);
-});
-
-test("a device that fails with its Pi is an effect, and one that fails later is not", async () => {
-  const failing = problem(FAILING, STOPPED.id);
-  const early = destination();
-  await early.during(MINUTE_MS, STOPPED);
-  assert.equal((await early.during(9 * MINUTE_MS, STOPPED, failing)).length, 1);
-
-  const late = destination();
-  await late.during(9 * MINUTE_MS, STOPPED);
-  const paused = problem(fault("thermostat-paused"), STOPPED.id);
-  assert.deepEqual(await late.during(9 * MINUTE_MS, STOPPED, paused, failing), [
-    alertMessage("Thing (Lab)", "no answer"),
-  ]);
-});
-
-test("a device that needs the broker is an effect, however late it fails", async () => {
-  const { during } = destination();
-  const broker = problem(fault("broker-unreachable", { reason: "no answer" }));
-  const effect = problem(fault("device-without-broker", { reason: "no answer" }), broker.id);
-  await during(9 * MINUTE_MS, broker);
-  assert.deepEqual(await during(9 * MINUTE_MS, broker, effect), []);
-});
-
-test("a device that fails just before its Pi is announced exactly once", async () => {
-  const { during } = destination();
-  await during(MINUTE_MS / 2, problem(FAILING));
-  const messages = await during(4 * MINUTE_MS, STOPPED, problem(FAILING, STOPPED.id));
-  messages.push(...(await during(4 * MINUTE_MS, problem(FAILING))));
-  assert.equal(messages.filter((text) => text.includes("no answer")).length, 1);
-});
-
 test("a short gap counts as part of a problem, and does not solve it", async () => {
   const { during } = destination();
   await during(100 * SECOND_MS, STOPPED);
@@ -243,13 +223,10 @@ test("a short gap counts as part of a problem, and does not solve it", async () 
   }
 });
 
-test("long gaps and freezes of this Pi don't count towards a problem's duration", async () => {
-  const { during, freeze } = destination();
+test("long gaps don't count towards a problem's duration", async () => {
+  const { during } = destination();
   await during(MINUTE_MS, STOPPED);
   await during(5 * MINUTE_MS);
-  assert.deepEqual(await during(MINUTE_MS, STOPPED), []);
-
-  freeze(5 * MINUTE_MS);
   assert.deepEqual(await during(MINUTE_MS, STOPPED), []);
 
   await during(5 * MINUTE_MS);
@@ -300,8 +277,8 @@ test("a message names the floor that its failures share, and has no mentions or 
   assert.equal(await messageFor(device("@all", "", "https://a/secret")), "@ all: (address)");
 });
 
-test("a problem whose ID is too long to be recorded isn't announced", async () => {
-  assert.deepEqual(await destination().during(4 * MINUTE_MS, device("d".repeat(999), "")), []);
+test("a problem whose ID is too long for a topic is announced only once", async () => {
+  assert.equal((await destination().during(9 * MINUTE_MS, device("d".repeat(300), ""))).length, 1);
 });
 
 test("a problem is solved soon after its subject is removed, even if it was flapping", async () => {

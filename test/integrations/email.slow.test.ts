@@ -169,7 +169,7 @@ test("a message's text can't inject a header, and another Pi's all-clear joins t
     node: "did:key:a",
     nodeName: "pi",
     atWallMs: 0,
-    causes: ["lost"],
+    alerts: [{ id: "lost", room: undefined, started_at: null, resolved_at: null }],
     text: "a\r\nBcc: eve",
   };
   const alert = composer().mail({ ...message, type: "alert" });

@@ -1,9 +1,8 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
-import type { IntegrationContext } from "#integrations/context";
 import { integrationsFeature } from "#integrations/feature";
-import { create } from "#integrations/heartbeat/heartbeat";
+import { create, type HeartbeatContext } from "#integrations/heartbeat/heartbeat";
 import type { IntegrationDocument } from "#integrations/schemas";
 import { URL_INTEGRATIONS } from "#integrations/start";
 import type { AlertDocument } from "#office/alerts/schemas";
@@ -19,7 +18,7 @@ async function startOffice(context: TestContext) {
   const office = new MemoryOffice(context, { features: [...OFFICE_FEATURES, integrationsFeature] });
   const service = { reply: ACCEPTED, blocked: new Set<MemoryPi>() };
   const senders: MemoryPi[] = [];
-  context.mock.method(URL_INTEGRATIONS, "heartbeat", async (node: IntegrationContext) =>
+  context.mock.method(URL_INTEGRATIONS, "heartbeat", async (node: HeartbeatContext) =>
     create(node, async (request) => {
       const pi = office.pis.find(({ host }) => host.id === node.self) ?? assert.fail();
       assert.deepEqual(request, { method: "GET", url: PUSH_URL });

@@ -30,16 +30,6 @@ async function replierOf(context: TestContext) {
   };
 }
 
-test("an announcement uses the room's display name", () => {
-  const announcement = {
-    type: "alert",
-    room: "cafe",
-    kind: "co2",
-    text: "Stuffy.",
-  } as const;
-  assert.equal(textOf({ ...announcement, roomName: "Café" }), "Café: Stuffy.");
-});
-
 test("mentions, tags, links, URLs and line breaks in a Pi's text are made harmless", () => {
   assert.equal(
     sanitiseLine("@channel <!here> [page](//evil) https://a.example/secret?k=1 is < 5\n# Hi"),

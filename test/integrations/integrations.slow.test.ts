@@ -73,13 +73,14 @@ async function checkAnnouncements(office: IntegrationsOffice): Promise<void> {
 
   const { id, node, node_name, at, ...payload } = JSON.parse(hooks.at(-1)?.body ?? "");
   const place = { room: "kitchen", kind: "temperature" };
-  const { causes, ...fields } = payload;
+  const { causes, alerts, ...fields } = payload;
+  assert.equal(alerts[0].resolved_at, null);
   assert.match(String(causes), /^room\/[\w-]+\/rule\//);
   assert.deepEqual(fields, {
     type: "alert",
     severity: "info",
     ...place,
-    text: HOT,
+    text: `Kitchen: ${HOT}`,
     value: 25.5,
     unit: "degC",
   });

@@ -12,12 +12,7 @@
 import { hashOf } from "#base/text/room-name";
 import { HOUR_MS, type Millis } from "#base/time/time";
 import type { AlertDocument } from "#office/alerts/schemas";
-import {
-  type AnnouncerRole,
-  type News,
-  type NewsSource,
-  selectTopicsThatFit,
-} from "../announcements.ts";
+import { type News, type NewsSource, type Sent, selectTopicsThatFit } from "../announcements.ts";
 import type { IntegrationContext } from "../context.ts";
 import type { AlertNews } from "./alert-news.ts";
 import { AlertText } from "./alert-text.ts";
@@ -33,15 +28,15 @@ export function isReminderMark(topic: string): boolean {
 export class Reminders implements NewsSource {
   constructor(
     private readonly context: IntegrationContext,
-    private readonly news: AlertNews,
+    readonly news: AlertNews,
   ) {}
 
-  watch(announced: readonly string[], nowMs: Millis, role: AnnouncerRole): void {
-    this.news.watch(withoutMarks(announced), nowMs, role);
+  listPast(topics: readonly string[]): readonly number[] {
+    return this.news.listPast(topics);
   }
 
-  next(announced: readonly string[], nowMs: Millis): News | undefined {
-    const news = this.news.next(withoutMarks(announced), nowMs);
+  next({ topics: announced, receipts }: Sent, nowMs: Millis): News | undefined {
+    const news = this.news.next({ topics: withoutMarks(announced), receipts }, nowMs);
     if (news === undefined) return this.remind(announced);
 
     // Give each newly announced alert its first mark, and remove the marks of the alerts that have
@@ -74,11 +69,8 @@ export class Reminders implements NewsSource {
     const begun = selectTopicsThatFit(remainingTopics, marks);
     if (begun.length === 0) return undefined;
 
-    const content = () => {
-      const text = new AlertText(this.context).alert(due, "reminder");
-      const causes = due.map(({ id }) => id);
-      return { type: "alert", severity: "critical", text, causes } as const;
-    };
+    const items = due.map((alert) => ({ alert }));
+    const content = () => new AlertText(this.context).firing(items, "reminder");
     return { begun, ended, content };
   }
 

@@ -5,7 +5,7 @@ import type { SendMailOptions } from "nodemailer";
 import { cutToBytes } from "#base/bytes/bytes";
 import { visibleText } from "#base/text/visible-text";
 import type { EmailSettings } from "#config/integrations/email";
-import { isUrgent, type Notification, textOf } from "../notifier.ts";
+import { isUrgent, type Notification } from "../notifier.ts";
 
 const SUBJECT_BYTES_MAX = 120;
 /** A large outage has hundreds of causes, and servers limit the size of a header. */
@@ -24,8 +24,7 @@ export class Composer {
   /** Builds the email for a notification. Every attempt to send it gets the same Message-ID. */
   mail(message: Notification): SendMailOptions {
     const { from, recipients } = this.settings;
-    // `textOf` adds the room's name. It isn't used for other messages, which it would truncate.
-    const text = message.room === undefined ? message.text : textOf(message);
+    const { text } = message;
     const to = message.recipient === undefined ? recipients : [message.recipient];
     return {
       from: { name: "Watercooler", address: from },
@@ -48,10 +47,11 @@ export class Composer {
   private buildThreadHeaders({
     type,
     id,
-    causes = [],
+    alerts: causes = [],
     recipient = "",
   }: Notification): SendMailOptions {
     const threads = causes
+      .map((cause) => cause.id)
       .toSorted()
       .slice(0, REFERENCES_MAX)
       .map((cause) => this.messageId(this.idOf("thread", recipient, cause)));

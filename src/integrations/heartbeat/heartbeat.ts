@@ -1,11 +1,13 @@
 // A dead man's switch. An office without power or an Internet connection can't send an alert, so
-// one Pi requests a URL every minute, and an outside service notices when the requests stop.
+// one Pi requests a URL every minute, and an outside service notices when the requests stop. They
+// also pause while a critical alert can't be delivered, so that the service raises the alarm.
 
 import { reasonOf, request } from "#base/http-request";
 import { diagnose } from "#base/problems/diagnoses";
 import { englishOf } from "#base/problems/diagnosis";
 import { type Fault, fault } from "#base/problems/fault";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import type { Announcer } from "../announcer.ts";
 import type { Integration, IntegrationContext } from "../context.ts";
 import { Attempts, type Delivery, deliveryOf } from "../delivery.ts";
 import { describeIntegration } from "../outcomes.ts";
@@ -20,7 +22,9 @@ const OVERDUE_MS = 30 * SECOND_MS;
 /** Healthchecks.io sends this with status 200. See https://healthchecks.io/docs/http_api/. */
 const UNKNOWN_CHECK = "OK (not found)";
 
-export function create(context: IntegrationContext, send = request): Integration {
+export type HeartbeatContext = IntegrationContext & { readonly announcer: Announcer };
+
+export function create(context: HeartbeatContext, send = request): Integration {
   return new Heartbeat(context, send);
 }
 
@@ -32,7 +36,7 @@ class Heartbeat implements Integration {
   private nextRequestMs: Millis = -Infinity;
 
   constructor(
-    private readonly context: IntegrationContext,
+    private readonly context: HeartbeatContext,
     private readonly send: typeof request,
   ) {
     const { url } = context.config.heartbeat;
@@ -50,9 +54,10 @@ class Heartbeat implements Integration {
   }
 
   start(): void {
-    const { records, clock } = this.context;
+    const { records, clock, announcer } = this.context;
     records.every(CHECK_MS, () => {
-      if (clock.monotonicMs() >= this.nextRequestMs && this.isChosenSender()) void this.beat();
+      const isDue = clock.monotonicMs() >= this.nextRequestMs && this.isChosenSender();
+      if (isDue && !announcer.hasUndeliveredAlarm()) void this.beat();
     });
   }
 
@@ -79,10 +84,15 @@ class Heartbeat implements Integration {
   }
 
   state(): IntegrationDocument {
-    const working = this.isChosenSender()
-      ? "sending a request every minute"
-      : "left to the other Pis";
-    return { system: "heartbeat", name: this.host, detail: this.attempts.describe(working) };
+    const detail = this.attempts.describe(this.describeWork());
+    return { system: "heartbeat", name: this.host, detail };
+  }
+
+  private describeWork(): string {
+    if (this.context.announcer.hasUndeliveredAlarm()) {
+      return "paused, because a critical alert has reached none of its destinations";
+    }
+    return this.isChosenSender() ? "sending a request every minute" : "left to the other Pis";
   }
 
   private isChosenSender(): boolean {

@@ -60,8 +60,8 @@ export function create(
     send: async (message) => {
       const broker = new BrokerConnection(() => account).open();
       try {
-        // If the message isn't about a room, its type fills the topic's `{room}` placeholder.
-        const { room = message.type } = message;
+        // Only an info alert is always about one room. Otherwise, the type fills `{room}`.
+        const room = (message.severity === "info" && message.alerts?.[0]?.room) || message.type;
         await broker.publish(topic.replaceAll("{room}", room), documentOf(message));
         return DELIVERED;
       } catch (error) {

@@ -12,7 +12,7 @@ import type { Severity } from "#base/problems/order";
 import type { Problem } from "#base/problems/problem";
 import type { MetricScope } from "#base/service";
 import { gauge, type Metric, type Service } from "#base/service";
-import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import { SECOND_MS } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
 import { instant } from "#feature/fields";
 import { devicesFeature } from "../devices/feature.ts";
@@ -26,7 +26,7 @@ import { thermostatsFeature } from "../thermostats/feature.ts";
 import { roomProblems } from "../thermostats/room-problems.ts";
 import { Causes } from "./causes.ts";
 import { withNames } from "./figure-names.ts";
-import { openEpisodes, resolvedEpisodes } from "./history/episodes.ts";
+import { type Episode, openEpisodes, resolvedEpisodes } from "./history/episodes.ts";
 import { AlertRecorder } from "./history/recorder.ts";
 import { RuleWatch } from "./rules/rule-watch.ts";
 import type { AlertDocument } from "./schemas.ts";
@@ -37,8 +37,6 @@ import { isShownTo } from "./visibility.ts";
 
 /** Alerts are evaluated this often, and also as soon as a reading crosses a rule's limit. */
 export const EVALUATION_INTERVAL_MS = 8 * SECOND_MS;
-/** How long `listRecent` keeps an alert. It outlasts a failover of the notifying Pi. */
-const RECENT_MS = 2 * MINUTE_MS;
 
 export class Alerts implements Service {
   /** Holds back faults until they have lasted long enough to deserve an alert. */
@@ -48,7 +46,6 @@ export class Alerts implements Service {
   private settings: object | undefined;
   private readonly rules: RuleWatch;
   private readonly recorder: AlertRecorder;
-  private readonly recent = new Map<string, { alert: Problem; firingMs: Millis }>();
 
   constructor(private readonly context: FeatureContext) {
     this.rules = new RuleWatch(context, () => this.recordRules());
@@ -84,31 +81,21 @@ export class Alerts implements Service {
     return this.describe(this.findAlerts(use(roomsFeature).only(equipmentByRoom(replica).keys())));
   }
 
-  /** Works like `list`, but checks no room. The alerts of rules are still included. */
-  listWithoutRooms(): readonly AlertDocument[] {
-    return this.describe(this.findAlerts([]));
-  }
-
   /** Returns the alerts that rules of one severity have raised. This is cheap to call often. */
   listOfRules(severity: Severity): readonly AlertDocument[] {
-    const alerts = this.findRuleAlerts().filter((alert) => alert.severity === severity);
+    const alerts = this.rules.list().filter((alert) => alert.severity === severity);
     this.recorder.note(alerts);
     return this.describe(alerts);
   }
 
-  /**
-   * Returns the alerts that rules have raised in the last two minutes, with the monotonic time at
-   * which each was last firing. A moment of motion would otherwise be over before it can be sent.
-   */
-  listRecent(): readonly { readonly alert: AlertDocument; readonly firingMs: Millis }[] {
-    return [...this.recent.values()].flatMap(({ alert, firingMs }) =>
-      this.describe([alert]).map((described) => ({ alert: described, firingMs })),
-    );
+  /** Returns the open episodes, followed by the resolved ones from newest to oldest. */
+  listEpisodes(): readonly Episode[] {
+    const { replica } = this.context;
+    return [...openEpisodes(replica).values(), ...resolvedEpisodes(replica)];
   }
 
-  /** Returns the last alert with this ID in the history. */
-  findResolved(id: string): Problem | undefined {
-    return resolvedEpisodes(this.context.replica).find(({ alert }) => alert.id === id)?.alert;
+  isSilenced(id: string): boolean {
+    return findSilences(this.context).has(id);
   }
 
   /** Whether the rule that raised an alert still exists, and still checks that sensor. */
@@ -123,23 +110,11 @@ export class Alerts implements Service {
     return this.rules.hasBreach(id);
   }
 
-  /** Returns the alerts that rules are raising, and updates `recent` with them. */
-  private findRuleAlerts(): readonly Problem[] {
-    const nowMs = this.context.clock.monotonicMs();
-    const alerts = this.rules.list();
-    for (const alert of alerts) {
-      if (alert.severity !== "info") this.recent.set(alert.id, { alert, firingMs: nowMs });
-    }
-    for (const [id, { firingMs }] of this.recent) {
-      if (nowMs - firingMs > RECENT_MS) this.recent.delete(id);
-    }
-    return alerts;
-  }
-
   private recordRules(): void {
-    const alerts = this.findRuleAlerts();
+    const alerts = this.rules.list();
     this.recorder.note(alerts);
     this.recorder.record(alerts, "rules");
+    this.rules.wakeAt(this.recorder.findNextTurnMs());
   }
 
   private recordAll(): void {
@@ -168,7 +143,7 @@ export class Alerts implements Service {
     const listed = this.pollFeatures();
     const found = roomProblems(context.use(thermostatsFeature), rooms);
     const all = [
-      ...this.findRuleAlerts(),
+      ...this.rules.list(),
       ...listed,
       ...transientFaults.lastingInRooms(found, listed, context.clock.monotonicMs()),
     ];

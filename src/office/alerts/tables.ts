@@ -38,7 +38,7 @@ const episodeRecord = record({
   subjectId: text(5, NAME_BYTES_MAX),
   subjectName: text(6, NAME_BYTES_MAX),
   room: text(7, NAME_BYTES_MAX),
-  /** Unix milliseconds by the office's clock. Both times are only used for display and sorting. */
+  /** Unix milliseconds by the office's clock. No time decides whether an episode is sent. */
   startMs: uint(8, WALL_MS_MAX),
   endMs: optional(uint(9, WALL_MS_MAX)),
   /** The Pi that recorded the episode, if it could reach at most half of the office then. */

@@ -62,7 +62,7 @@ async function englishTexts(tab: Inspector): Promise<string[]> {
 test("no alert has English text", () => {
   const texts = new AlertText({
     config: { office: { language, temperature_unit: "C" } },
-    services: { office: { knownRooms: () => [] } },
+    services: { office: { knownRooms: () => [] }, nodes: { time: { nowMs: () => 0 } } },
   } as unknown as IntegrationContext);
 
   for (const [type, { example: figures, subject: kind }] of Object.entries(PROBLEM_TYPES)) {
@@ -70,7 +70,8 @@ test("no alert has English text", () => {
       { type, figures },
       { subject: { kind, id: "1", name: "1" }, room: "" },
     );
-    const text = `${texts.alert([problem], "alert")} ${texts.solved([{ ...problem, isRemoved: false }])}`;
+    const alert = { ...problem, started_at: "", silenced_until: null, isRemoved: false };
+    const text = `${texts.firing([{ alert }], "alert").text} ${texts.solved([{ alert }], "warning").text}`;
     const given = Object.values(figures).flatMap((one) => `${one}`.match(/[a-z]{2,}/gi) ?? []);
     assert.ok(!hasEnglish(text, given), `${type}: ${text}`);
   }

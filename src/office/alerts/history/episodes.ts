@@ -34,6 +34,8 @@ export interface Episode {
   /** The alert as it was when it started. */
   readonly alert: Problem;
   readonly startMs: Millis;
+  /** This is absent while the episode is open. */
+  readonly endMs?: Millis;
   /** The rows that describe the episode. Both sides of a partition may have recorded it. */
   readonly rows: EpisodeRow[];
 }
@@ -87,13 +89,18 @@ export const resolvedEpisodes = ofTables([episodeTable], (replica): readonly Res
     mergeOverlaps(rows.filter((row) => !isRefuted(row, byAlert))).slice(-EPISODES_PER_ALERT_MAX),
   );
 
-  const counts = { critical: 0, warning: 0, info: 0 };
-  return merged
-    .sort((left, right) => right.endMs - left.endMs)
-    .filter(({ alert: { severity } }) => {
-      counts[severity] += 1;
-      return counts[severity] <= HISTORY_MAX[severity];
-    });
+  merged.sort((left, right) => right.endMs - left.endMs);
+
+  // The last episode of each rule's alert is dropped last, because it may not have been sent yet.
+  const ofRules = merged.filter(({ alert }) => alert.type === "rule");
+  const latest = [...groupBy(ofRules, ({ alert }) => alert.id).values()].flatMap(
+    ([last]) => last ?? [],
+  );
+  const ranked = groupBy([...new Set([...latest, ...merged])], ({ alert }) => alert.severity);
+  const kept = new Set(
+    [...ranked].flatMap(([severity, all]) => all.slice(0, HISTORY_MAX[severity])),
+  );
+  return merged.filter((episode) => kept.has(episode));
 });
 
 /** Turns the ended rows of one alert, oldest first, into episodes that don't overlap. */

@@ -4,7 +4,8 @@
 //
 // Every Pi finds the alerts for itself, but one record is enough. The online Pi with the lowest ID
 // writes it at once, and the others only step in if no record arrives. The Pi that opened an
-// episode also ends it, unless that Pi has gone offline.
+// episode also ends it, unless that Pi has gone offline. Notifications are made from the episodes,
+// so any Pi records an "alarm" (a rule's warning or critical alert) that ends without a record.
 //
 // Only an "independent" alert, which has its own ID as its `cause`, gets an episode. An alert that
 // another alert has caused shares the start time of its cause.
@@ -28,6 +29,7 @@ import { type EpisodeRow, identify, openEpisodes, resolvedEpisodes } from "./epi
 
 /** How long the second Pi waits for a record, and how much longer each further Pi waits. */
 const STANDBY_MS = 10 * SECOND_MS;
+const ALARM_STANDBY_MS = 2 * SECOND_MS;
 const TURN_MS = 250;
 /**
  * An alert must be independent for this long to get an episode, because it can outlive its cause by
@@ -48,6 +50,8 @@ interface SeenAlert {
   /** Since when no other alert has explained this one. */
   readonly independentSinceMs: Millis;
   readonly seenMs: Millis;
+  /** Whether any Pi has had an episode for the alert since this Pi found it. */
+  wasRecorded: boolean;
 }
 
 export class AlertRecorder {
@@ -69,21 +73,28 @@ export class AlertRecorder {
   /**
    * Saves this Pi's data to disk whenever a critical alert starts. A leak can cut the power to all
    * Pis. The first Pi to restart must still know the alert, or it would announce that the leak is
-   * over.
+   * over. The warning of a rule is only saved at once by the Pi that records it.
    */
   start(): void {
-    const { mesh, clock } = this.context;
-    let lastSave = { id: "", atMs: -Infinity };
+    const { mesh, clock, self } = this.context;
+    const savedMs = new Map<string, Millis>();
 
     mesh.onEntries((entries) => {
       for (const entry of entries) {
         const episode = episodeTable.read(entry)?.value;
-        if (episode?.severity !== "critical" || episode.endMs !== undefined) continue;
+        if (!episode || !isAlarm({ ...episode, type: episode.fault.type })) continue;
+
+        const seen = this.seenAlerts.get(episode.id);
+        if (seen) seen.wasRecorded = true;
+
+        const isCriticalStart = episode.severity === "critical" && episode.endMs === undefined;
+        if (!isCriticalStart && entry.origin !== self) continue;
 
         // A loose contact must not wear out every SD card in the office.
-        if (episode.id === lastSave.id && clock.monotonicMs() - lastSave.atMs < MINUTE_MS) continue;
+        const change = `${episode.endMs === undefined ? "start" : "end"} ${episode.id}`;
+        if (clock.monotonicMs() - (savedMs.get(change) ?? -Infinity) < MINUTE_MS) continue;
 
-        lastSave = { id: episode.id, atMs: clock.monotonicMs() };
+        savedMs.set(change, clock.monotonicMs());
         mesh.saveAll();
       }
     });
@@ -97,7 +108,14 @@ export class AlertRecorder {
       const wasIndependent = known !== undefined && known.alert.cause === alert.id;
       const startMs = known?.startMs ?? this.wallMs();
       const independentSinceMs = wasIndependent ? known.independentSinceMs : nowMs;
-      this.seenAlerts.set(alert.id, { alert, startMs, independentSinceMs, seenMs: nowMs });
+      const wasRecorded = known?.wasRecorded || openEpisodes(this.context.replica).has(alert.id);
+      this.seenAlerts.set(alert.id, {
+        alert,
+        startMs,
+        independentSinceMs,
+        seenMs: nowMs,
+        wasRecorded,
+      });
     }
   }
 
@@ -122,9 +140,14 @@ export class AlertRecorder {
     const nowMs = this.context.clock.monotonicMs();
     const severities = new Map(listed.map(({ id, severity }) => [id, severity]));
 
-    for (const [id, { alert, seenMs }] of this.seenAlerts) {
-      if (!severities.has(id) && nowMs - seenMs >= timingOf(alert).gapMs)
-        this.seenAlerts.delete(id);
+    for (const [id, seen] of this.seenAlerts) {
+      if (severities.has(id) || nowMs - seen.seenMs < timingOf(seen.alert).gapMs) continue;
+
+      this.seenAlerts.delete(id);
+      if (seen.wasRecorded || !isAlarm(seen.alert)) continue;
+
+      const episode = this.describe(seen);
+      this.add([{ ...episode, endMs: Math.max(episode.startMs + 1, this.wallMs()) }]);
     }
 
     for (const { alert, row } of this.listOwnOpenRows()) {
@@ -137,7 +160,17 @@ export class AlertRecorder {
     }
 
     this.deleteUnusedRows();
-    this.openIfDue(this.listUnrecorded().filter(({ alert }) => severities.has(alert.id)));
+    const due = this.listUnrecorded().filter(
+      (seen) => severities.has(seen.alert.id) && this.findTurnMs(seen) <= nowMs,
+    );
+    if (due.length > 0) this.add(due.map((seen) => this.describe(seen)));
+  }
+
+  /** Returns the monotonic time at which this Pi must next step in for an alarm, or Infinity. */
+  findNextTurnMs(): Millis {
+    const alarms = this.listUnrecorded().filter(({ alert }) => isAlarm(alert));
+    const turns = alarms.map((seen) => this.findTurnMs(seen));
+    return Math.min(...turns.filter((turnMs) => turnMs > this.context.clock.monotonicMs()));
   }
 
   private listUnrecorded(): readonly SeenAlert[] {
@@ -169,21 +202,17 @@ export class AlertRecorder {
       .length;
   }
 
-  private openIfDue(seenAlerts: readonly SeenAlert[]): void {
-    if (seenAlerts.length === 0) return;
-
-    const { replica, self, clock } = this.context;
+  /** Returns the monotonic time at which this Pi opens an episode if no other Pi has. */
+  private findTurnMs({ alert, independentSinceMs }: SeenAlert): Millis {
     const pisAhead = this.countPisAhead();
-    const waitMs = pisAhead === 0 ? 0 : STANDBY_MS + pisAhead * TURN_MS;
-    const due = seenAlerts.filter(
-      ({ alert, independentSinceMs }) =>
-        clock.monotonicMs() - independentSinceMs >= timingOf(alert).confirmMs + waitMs &&
-        utf8(alert.id).length <= ID_BYTES_MAX,
-    );
-    if (due.length === 0) return;
+    const standbyMs = isAlarm(alert) ? ALARM_STANDBY_MS : STANDBY_MS;
+    const waitMs = pisAhead === 0 ? 0 : standbyMs + pisAhead * TURN_MS;
+    return independentSinceMs + timingOf(alert).confirmMs + waitMs;
+  }
 
-    const slots = findFreeSlots(replica, self);
-    for (const episode of due.map((seen) => this.describe(seen))) {
+  private add(episodes: readonly EpisodeRecord[]): void {
+    const slots = findFreeSlots(this.context.replica, this.context.self);
+    for (const episode of episodes.filter(({ id }) => utf8(id).length <= ID_BYTES_MAX)) {
       if (episode.severity === "critical" || slots.length > CRITICAL_SLOTS) {
         this.write(slots.shift(), episode);
       }
@@ -265,6 +294,10 @@ export class AlertRecorder {
     const wallMs = Math.floor(this.context.use(nodesFeature).time.nowMs());
     return Math.min(Math.max(0, wallMs), WALL_MS_MAX - 1);
   }
+}
+
+function isAlarm({ type, severity }: Pick<Problem, "type" | "severity">): boolean {
+  return type === "rule" && severity !== "info";
 }
 
 /** A rule already says how long its condition must last, so its alert is recorded at once. */

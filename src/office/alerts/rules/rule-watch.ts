@@ -165,7 +165,7 @@ export class RuleWatch {
   }
 
   /** Makes sure that `onCrossing` is called no later than at this monotonic time. */
-  private wakeAt(atMs: Millis): void {
+  wakeAt(atMs: Millis): void {
     if (this.wake.atMs <= atMs) return;
 
     const { timers, clock } = this.context;

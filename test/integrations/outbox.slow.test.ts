@@ -1,0 +1,144 @@
+// Tests that an alarm reaches its destination however late, and that the heartbeat pauses until then.
+
+import assert from "node:assert/strict";
+import test, { type TestContext } from "node:test";
+import { MINUTE_MS } from "#base/time/time";
+import { create, type HeartbeatContext } from "#integrations/heartbeat/heartbeat";
+import { URL_INTEGRATIONS } from "#integrations/start";
+import { officeOf } from "./alert-office.ts";
+
+const MISSED =
+  /^Earlier critical alert: Kitchen: [^|]* began on [^|]* ended on [^|]*\|Resolved[^|]*$/;
+const SILENCE = `/v1/silences/${encodeURIComponent("room/kitchen/rule/leak:sink")}`;
+
+/** Starts an office whose leak sensors report to the Pi that is last in line to record and send. */
+async function startOffice(context: TestContext, count: number) {
+  const mesh = await officeOf(context, count, ["critical"]);
+  const { office, nodes, after } = mesh;
+  const { pi } = nodes.at(-1) ?? assert.fail();
+  const sensors = ["sink", "a", "b", "c"].map((id) => ({
+    platform: "push",
+    id,
+    name: id,
+    room: "kitchen",
+  }));
+  await pi.addDevices({ sensors });
+
+  const report = (value: boolean, sensor = "sink") =>
+    pi.call("POST /v1/readings", { sensor, kind: "leak", value });
+  const leakBriefly = async (sensor?: string) => {
+    for (const value of [true, false]) {
+      await report(value, sensor);
+      await office.run(1_000);
+    }
+  };
+  const disconnect = (outcome: "later" | "refused" = "later") => {
+    for (const node of nodes) node.sends = Array(999).fill({ outcome, reason: "no answer" });
+  };
+  const reconnect = async (minutes = 5) => {
+    for (const node of nodes) node.sends = [];
+    return (await after(minutes)).join("|");
+  };
+  return { ...mesh, pi, report, leakBriefly, disconnect, reconnect };
+}
+
+test("a short leak on a Pi that is cut off is sent, even after a power cut", async (context) => {
+  const { office, nodes, pi, leakBriefly, disconnect, reconnect, powerCut } = await startOffice(
+    context,
+    2,
+  );
+  const heal = office.partition([nodes[0].pi], [pi]);
+  disconnect();
+  await leakBriefly();
+  await powerCut();
+
+  heal();
+  await office.run(2 * MINUTE_MS);
+  assert.match(await reconnect(), MISSED);
+});
+
+test("a Pi with a full card sends a leak that has ended", async (context) => {
+  const { pi, after, leakBriefly, disconnect, reconnect } = await startOffice(context, 1);
+  pi.host.disk.fail("full");
+  disconnect();
+  await leakBriefly();
+  await after(5);
+  assert.match(await reconnect(), MISSED);
+});
+
+test("a late message about a lasting leak says when it began", async (context) => {
+  const { after, report, disconnect, reconnect } = await startOffice(context, 1);
+  disconnect();
+  await report(true);
+  await after(5);
+  assert.match(await reconnect(), /^Critical: [^|]* began on [^|]*$/);
+});
+
+test("a leak is sent although the clock was set back into an earlier leak", async (context) => {
+  const { pi, after, report, leakBriefly, disconnect, reconnect } = await startOffice(context, 1);
+  await report(true);
+  await after(5);
+  await report(false);
+  await after(3);
+
+  pi.host.parts.clock.step(-6 * MINUTE_MS);
+  disconnect();
+  await leakBriefly();
+  assert.match(await reconnect(9), MISSED);
+});
+
+test("flapping sensors share one summary, and don't push another leak out", async (context) => {
+  const { leakBriefly, disconnect, reconnect } = await startOffice(context, 1);
+  disconnect();
+  await leakBriefly();
+  for (const sensor of "abc".repeat(45)) await leakBriefly(sensor);
+
+  const [summary = "", ...others] = (await reconnect()).split("|");
+  assert.match(summary, /It began on/);
+  assert.match(summary, /raised 33 times/);
+  assert.equal(others.length, 1);
+});
+
+test("neither a new destination nor the end of a silence brings up the past", async (context) => {
+  const { pi, after, leakBriefly } = await startOffice(context, 1);
+  await leakBriefly();
+  await after(3);
+  await pi.call(`PUT ${SILENCE}`, { for: "2min" });
+  await leakBriefly();
+  assert.deepEqual(await after(5), []);
+
+  await pi.setOffice({
+    notifications: [{ to: "mattermost", channel: "new", events: ["critical"] }],
+  });
+  assert.deepEqual(await after(5), []);
+});
+
+test("the heartbeat pauses until a leak is delivered or silenced", async (context) => {
+  const { pi, after, report, disconnect, reconnect } = await startOffice(context, 2);
+  const ping = context.mock.fn(async () => ({ status: 200, body: "OK", headers: {} }));
+  context.mock.method(URL_INTEGRATIONS, "heartbeat", async (node: HeartbeatContext) =>
+    create(node, ping),
+  );
+  const isBeating = async () => {
+    await after(0.1);
+    ping.mock.resetCalls();
+    await after(2);
+    return ping.mock.callCount() > 0;
+  };
+
+  await pi.setOffice({ heartbeat: { url: "https://monitor.example/ping" } });
+  disconnect("refused");
+  assert.equal(await isBeating(), true);
+
+  await report(true);
+  assert.equal(await isBeating(), false);
+  await pi.call(`PUT ${SILENCE}`, { for: "1h" });
+  assert.equal(await isBeating(), true);
+
+  await pi.call(`DELETE ${SILENCE}`);
+  await report(false);
+  assert.equal(await isBeating(), false, "the floor is dry, but nobody has been told");
+
+  await reconnect(11);
+  assert.equal(await isBeating(), true);
+});
