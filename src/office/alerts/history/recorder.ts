@@ -6,9 +6,6 @@
 // writes it at once, and the others only step in if no record arrives. The Pi that opened an
 // episode also ends it, unless that Pi has gone offline. Notifications are made from the episodes,
 // so any Pi records an "alarm" (a rule's warning or critical alert) that ends without a record.
-//
-// Only an "independent" alert, which has its own ID as its `cause`, gets an episode. An alert that
-// another alert has caused shares the start time of its cause.
 
 import { cutToBytes, utf8 } from "#base/bytes/bytes";
 import { isOfType } from "#base/problems/fault";
@@ -31,10 +28,7 @@ import { type EpisodeRow, identify, openEpisodes, resolvedEpisodes } from "./epi
 const STANDBY_MS = 10 * SECOND_MS;
 const ALARM_STANDBY_MS = 2 * SECOND_MS;
 const TURN_MS = 250;
-/**
- * An alert must be independent for this long to get an episode, because it can outlive its cause by
- * a few seconds.
- */
+/** An alert must last this long to get an episode, because an effect can outlive its cause. */
 const CONFIRM_MS = 5 * SECOND_MS;
 /** An alert must be gone for this long to end, because a check can miss it during a failover. */
 const GAP_MS = 20 * SECOND_MS;
@@ -47,8 +41,7 @@ const CRITICAL_SLOTS = 50;
 interface SeenAlert {
   readonly alert: Problem;
   readonly startMs: Millis;
-  /** Since when no other alert has explained this one. */
-  readonly independentSinceMs: Millis;
+  readonly foundMs: Millis;
   readonly seenMs: Millis;
   /** Whether any Pi has had an episode for the alert since this Pi found it. */
   wasRecorded: boolean;
@@ -105,24 +98,17 @@ export class AlertRecorder {
     const nowMs = this.context.clock.monotonicMs();
     for (const alert of alerts) {
       const known = this.seenAlerts.get(alert.id);
-      const wasIndependent = known !== undefined && known.alert.cause === alert.id;
       const startMs = known?.startMs ?? this.wallMs();
-      const independentSinceMs = wasIndependent ? known.independentSinceMs : nowMs;
+      const foundMs = known?.foundMs ?? nowMs;
       const wasRecorded = known?.wasRecorded || openEpisodes(this.context.replica).has(alert.id);
-      this.seenAlerts.set(alert.id, {
-        alert,
-        startMs,
-        independentSinceMs,
-        seenMs: nowMs,
-        wasRecorded,
-      });
+      this.seenAlerts.set(alert.id, { alert, startMs, foundMs, seenMs: nowMs, wasRecorded });
     }
   }
 
   /** Returns an alert's recorded start as a Unix time, or else when this Pi first saw it. */
-  findStartMs({ id, cause }: Problem): Millis {
+  findStartMs({ id }: Problem): Millis {
     const open = openEpisodes(this.context.replica);
-    return (open.get(id) ?? open.get(cause) ?? this.seenAlerts.get(id))?.startMs ?? this.wallMs();
+    return (open.get(id) ?? this.seenAlerts.get(id))?.startMs ?? this.wallMs();
   }
 
   /** Returns the alerts whose start or end this Pi may have to record. */
@@ -175,9 +161,7 @@ export class AlertRecorder {
 
   private listUnrecorded(): readonly SeenAlert[] {
     const open = openEpisodes(this.context.replica);
-    return [...this.seenAlerts.values()].filter(
-      ({ alert: { id, cause } }) => cause === id && !open.has(id),
-    );
+    return [...this.seenAlerts.values()].filter(({ alert }) => !open.has(alert.id));
   }
 
   /** Returns the open rows of this Pi, and those of offline Pis if this Pi stands in for them. */
@@ -203,11 +187,11 @@ export class AlertRecorder {
   }
 
   /** Returns the monotonic time at which this Pi opens an episode if no other Pi has. */
-  private findTurnMs({ alert, independentSinceMs }: SeenAlert): Millis {
+  private findTurnMs({ alert, foundMs }: SeenAlert): Millis {
     const pisAhead = this.countPisAhead();
     const standbyMs = isAlarm(alert) ? ALARM_STANDBY_MS : STANDBY_MS;
     const waitMs = pisAhead === 0 ? 0 : standbyMs + pisAhead * TURN_MS;
-    return independentSinceMs + timingOf(alert).confirmMs + waitMs;
+    return foundMs + timingOf(alert).confirmMs + waitMs;
   }
 
   private add(episodes: readonly EpisodeRecord[]): void {
