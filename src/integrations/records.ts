@@ -8,7 +8,6 @@
 
 import { toHex, utf8 } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
-import { currentAlertId } from "#base/problems/former-types";
 import { type Hash, rendezvous } from "#base/rendezvous";
 import type { Millis } from "#base/time/time";
 import type { NodeContext } from "#mesh/node-context";
@@ -125,9 +124,7 @@ export class IntegrationRecords {
   announcements(key: string): readonly RecordOfPi[] {
     return [...this.context.replica.origins()].flatMap((state) => {
       const record = announcedTable.valueIn(state, key);
-      if (record === undefined) return [];
-
-      return { ...record, topics: record.topics.map(currentAlertId), by: state.origin };
+      return record === undefined ? [] : { ...record, by: state.origin };
     });
   }
 

@@ -8,7 +8,7 @@ import { groupBy } from "#base/group-by";
 import { oncePer } from "#base/once-per";
 import { isOfType } from "#base/problems/fault";
 import type { Severity } from "#base/problems/order";
-import { type Problem, partsOfProblemId } from "#base/problems/problem";
+import { listRooms, type Problem, partsOfProblemId } from "#base/problems/problem";
 import { hashOf } from "#base/text/room-name";
 import { type Millis, SECOND_MS } from "#base/time/time";
 import { type Episode, type EpisodeRow, identify } from "#office/alerts/history/episodes";
@@ -90,14 +90,14 @@ export class AlertNews implements NewsSource {
 
   private isWanted(problem: Problem): boolean {
     const { name, chat, rooms, kinds } = this.notifier;
-    const { figures, room, severity } = problem;
+    const { figures, severity } = problem;
     if (severity !== this.severity) return false;
     if (severity === "info" && !isAmong(kinds, String(figures.kind))) return false;
 
     // Don't notify a destination of its own failure, which would be over when the message arrives.
     if (isOfType(problem, "destination-failing") && figures.destination === name) return false;
     if (isOfType(problem, "chat-failing") && figures.service === chat) return false;
-    return isAmong(rooms, room);
+    return listRooms(problem).some((room) => isAmong(rooms, room));
   }
 
   /** Whether an alert's latest incident was announced, and hasn't had its all-clear. */

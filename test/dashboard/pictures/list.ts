@@ -229,7 +229,7 @@ export const PICTURES: readonly Picture[] = [
     waitFor: ["main .page-title"],
     async prepare(page) {
       await unplug(page, "open-space-pi");
-      await page.getByText("No data from Open space").waitFor();
+      await page.getByText("open-space-pi has gone offline").waitFor();
     },
   },
 ];

@@ -80,7 +80,7 @@ test("the dashboard, alerts and report stay accurate through an eventful week", 
     await time.skipTo("Tue 12:00");
     await time.pass(ALERT_MINUTES);
     nora.isTold(alertMessage("thermometer (Hall)", STUCK));
-    await nora.reads(hall, "", "No data from Hall", /18\.5 °C No update for/);
+    await nora.reads(hall, "", "thermometer is stuck on one reading", /18\.5 °C No update for/);
   });
 
   await week.test("Tuesday: a battery in the studio runs low, and then flat", async () => {
@@ -122,7 +122,7 @@ test("the dashboard, alerts and report stay accurate through an eventful week", 
       await time.pass(0.2);
     }
     await time.pass(ALERT_MINUTES);
-    await nora.reads(hall, "", "4 of 4 Pis online", "No data from Hall", "1 person in");
+    await nora.reads(hall, "", "4 of 4 Pis online", "thermometer is stuck on one reading", "1 person in");
 
     // The router is back, and with it the time server.
     for (const pi of building.pis) {
