@@ -1,4 +1,4 @@
-// Runs Zigbee2MQTT with a fake for its radio stick, and five devices behind that. The working
+// Runs Zigbee2MQTT with a fake for its radio stick, and six devices behind that. The working
 // directory is Zigbee2MQTT's installation, and ZIGBEE2MQTT_DATA has its configuration.
 //
 // The parent process sends `{ name, cluster, values }` to make a device report. It gets the same
@@ -37,6 +37,7 @@ const DEVICES = Object.entries({
       },
     },
   ],
+  leak: ["SNZB-05P", { genPowerCfg: { ...BATTERY }, ssIasZone: {} }],
 }).map(([name, [model, clusters]], at) => ({ name, model, clusters, address: at + 1 }));
 
 function databaseRow({ name, model, clusters, address }) {

@@ -75,7 +75,7 @@ export class DiscoveredLink {
 
   /**
    * Returns the device's last report, or undefined if there is no usable one. Most devices retain
-   * their state on the broker. Zigbee2MQTT doesn't, so we request a new report if the last one is
+   * their state on the broker. Zigbee2MQTT may not, so we request a new report if the last one is
    * older than `maxAgeMs` or than the last command.
    */
   async report(channel: Channel, maxAgeMs: Millis): Promise<ChannelReport | undefined> {

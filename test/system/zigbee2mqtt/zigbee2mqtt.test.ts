@@ -95,14 +95,13 @@ class Site {
     await this.shows("valve", { setpoint, state: setpoint === FROST ? "off" : "on" });
   }
 
+  /** Makes a sensor report its alarm, which is 1 for open or wet. */
+  reportZone(name: "window" | "leak", zonestatus: number): void {
+    this.zigbee.report(name, "ssIasZone", { zonestatus, extendedstatus: 0, zoneID: 0, delay: 0 });
+  }
+
   async window(state: "open" | "closed"): Promise<void> {
-    const zonestatus = Number(state === "open");
-    this.zigbee.report("window", "ssIasZone", {
-      zonestatus,
-      extendedstatus: 0,
-      zoneID: 0,
-      delay: 0,
-    });
+    this.reportZone("window", Number(state === "open"));
     await this.reads("contact", state === "closed");
   }
 
@@ -112,6 +111,9 @@ class Site {
     const { measuredValue } = this;
     this.zigbee.report("thermometer", "msTemperatureMeasurement", { measuredValue });
     await this.reads("temperature", measuredValue / 100);
+
+    this.reportZone("leak", 0);
+    await this.reads("leak", false);
 
     for (const occupancy of [1, 0]) {
       this.zigbee.report("motion", "msOccupancySensing", { occupancy });
@@ -164,7 +166,7 @@ test("an office uses the devices of a real Zigbee2MQTT", { skip }, async (contex
   const part = (name: string, run: (site: Site) => Promise<void>) =>
     context.test(name, () => run(site));
   await part("the broker and the web interface require their passwords", checkPasswords);
-  await part("five devices are discovered and added", checkDiscovery);
+  await part("six devices are discovered and added", checkDiscovery);
   await part("the valve heats a room that has no temperature yet", checkWithoutThermometer);
   await part("all devices work, and the open window pauses the valve", () =>
     site.checkAllDevices(),
@@ -173,6 +175,7 @@ test("an office uses the devices of a real Zigbee2MQTT", { skip }, async (contex
   await part("all devices work after kill -9 of the Pi that serves the valve", checkFailover);
   await part("all devices work with new names in Zigbee2MQTT", checkRename);
   await part("all devices work after a restart of the broker", checkBrokerRestart);
+  await part("a leak during an outage is reported, and nothing else changes", checkMissedLeak);
   await part("a shared boiler runs while the valve heats", checkSharedBoiler);
 });
 
@@ -194,7 +197,7 @@ async function checkPasswords(): Promise<void> {
 
 async function checkDiscovery(site: Site): Promise<void> {
   let discoveredDevices: readonly DiscoveredDeviceDocument[] = [];
-  await until("five devices are found", async () => {
+  await until("six devices are found", async () => {
     await site.pi.send("POST", "/v1/discovered-devices/scan");
     const discovered =
       (await site.pi.get<DiscoveredDeviceDocument[]>("/v1/discovered-devices")) ?? [];
@@ -270,6 +273,39 @@ async function checkBrokerRestart(site: Site): Promise<void> {
   await site.shows("valve", { setpoint: null, state: null });
   await site.broker.start();
   await site.reconnected();
+  await site.checkAllDevices();
+}
+
+async function checkMissedLeak(site: Site): Promise<void> {
+  const { office, broker, zigbee } = site;
+  const pis = office.nodes.filter(({ isRunning }) => isRunning);
+  await Promise.all(pis.map((pi) => pi.end("SIGKILL")));
+
+  const client = await broker.client();
+  let isWet = false;
+  client.on("message", (_, text) => (isWet = JSON.parse(String(text)).water_leak));
+  await client.subscribeAsync("zigbee2mqtt/2nd floor/leak");
+  site.reportZone("leak", 1);
+  await until("the broker has received the leak", () => isWet);
+
+  // Outdated retained states must not be mistaken for someone using the button or the knob.
+  const outdated = { plug: { state: "ON" }, valve: { occupied_heating_setpoint: 30 } };
+  for (const [name, state] of Object.entries(outdated)) {
+    const topic = `zigbee2mqtt/2nd floor/${name}`;
+    await client.publishAsync(topic, JSON.stringify(state), { retain: true, qos: 1 });
+  }
+  await client.endAsync();
+  const commandCount = zigbee.commands("plug").length;
+
+  await Promise.all(pis.map((pi) => pi.up()));
+  const isCritical = ({ severity }: { severity: string }) => severity === "critical";
+  await waitForFields(() => site.find("/v1/alerts", isCritical), { room: "lab" });
+  await site.reads("leak", true);
+  await site.shows("plug", { state: "off" });
+  await site.shows("valve", { setpoint: COMFORT, mode: "automatic" });
+
+  const newCommands = zigbee.commands("plug").slice(commandCount);
+  assert.ok(newCommands.every(({ onOff }) => onOff === 0));
   await site.checkAllDevices();
 }
 
