@@ -19,10 +19,12 @@ async function pipe(
 ) {
   const requests: (readonly SentReading[])[] = [];
   const warnings: string[] = [];
+  const saved: SentReading[] = [];
   let nowMs = 0;
   const stream = new ReadingStream({
     clock: { monotonicMs: () => nowMs, wallMs: () => START_MS + nowMs },
     signal,
+    backlog: { save: (readings) => saved.push(...readings), close() {} },
     warn: (message) => warnings.push(message),
     async sleep(spanMs) {
       nowMs += spanMs;
@@ -38,6 +40,7 @@ async function pipe(
   return {
     counts: stream.counts,
     requests,
+    saved,
     warnings,
     values: requests.flat().map(({ value }) => value),
   };
@@ -104,10 +107,20 @@ test("a reading is retried until the Pi is back, and keeps its original time", a
   const late = await pipe(["1\n"], (nowMs) => nowMs < 60_000 && away);
   assert.deepEqual(late.requests, [[{ ...LAB, sensor: "script-lab", value: 1, at: START_MS }]]);
   assert.equal(late.warnings.length, 2);
+});
 
-  const old = await pipe(["1\n"], (nowMs) => nowMs < 400_000 && away);
-  assert.deepEqual(old.requests, late.requests);
-  assert.deepEqual(old.counts, { sent: 1, failed: 0 });
+test("a refused backlog is saved with its times, without a request for each line", async () => {
+  let refusals = 0;
+  const { saved } = await pipe(["1\n".repeat(1_000)], (nowMs) => {
+    if (nowMs < 400_000) return unreachable("http://pi", "ECONNREFUSED");
+    refusals += 1;
+    return new ApiError(422, "too old");
+  });
+  assert.deepEqual(
+    saved.map(({ at }) => at),
+    Array(1_000).fill(START_MS),
+  );
+  assert.ok(refusals <= 11);
 });
 
 test("sending survives a single 401, but stops if the token keeps being refused", async () => {

@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
 import test from "node:test";
+import { isBooleanKind, KIND_NAMES, KINDS } from "#base/readings/kind";
+import type { ImportDocument } from "#office/history/schemas";
 import type { ReadingDocument } from "#office/rooms/schemas";
-import { assertFailed, start } from "../support/cli-harness.ts";
+import { assertFailed, run, start } from "../support/cli-harness.ts";
 import { freePorts } from "../support/node-process.ts";
 import { RealOffice } from "../support/real-office.ts";
 import { until } from "../support/until.ts";
@@ -28,10 +30,14 @@ test("send adds its own sensor, and keeps reading a pipe despite bad lines and a
   assert.equal(first.stdout, 'Sent to "Roof": temperature -4 °F\n');
   await waitForReading(-20);
 
-  const pipe = start(context, ["send", "roof", "--json", "--data", pi.plan.data]);
+  const pipe = start(context, ["send", "roof", "--json", "--data", pi.plan.data], {}, pi.plan.data);
   const write = (line: string) => pipe.child.stdin?.write(`${line}\r\n`);
   write("co2 600 furlong");
-  write(JSON.stringify({ kind: "co2", value: 700, at: Date.now() - 3_600_000 }));
+  const oldKinds = KIND_NAMES.filter((kind) => kind !== "leak");
+  for (const kind of oldKinds) {
+    const value = isBooleanKind(kind) || kind === "count" ? 1 : KINDS[kind].min + 21.125;
+    write(JSON.stringify({ kind, value, at: Date.now() - 3_600_000 }));
+  }
   write(JSON.stringify({ kind: "co2", value: 800, at: Date.now() - 60_000 }));
   await waitForReading(800, 59);
   assert.match(pipe.stderr, /line 1: The unit "furlong" isn't supported/);
@@ -44,5 +50,11 @@ test("send adds its own sensor, and keeps reading a pipe despite bad lines and a
 
   pipe.child.stdin?.end();
   const { code, stdout } = await pipe.ended;
-  assert.deepEqual([code, JSON.parse(stdout)], [1, { sent: 3, late: 1, failed: 1 }]);
+  assert.deepEqual([code, JSON.parse(stdout)], [1, { sent: 2, failed: 1 + oldKinds.length }]);
+
+  const [command = ""] = /history import \S+\.csv.*/.exec(pipe.stderr) ?? [];
+  const imported = await run([...command.split(" "), "--yes"]);
+  const [{ rooms, kinds } = assert.fail(imported.stderr)] =
+    (await pi.get<ImportDocument[]>("/v1/imports")) ?? [];
+  assert.deepEqual([rooms, kinds], [["roof"], oldKinds.toSorted()], imported.stdout);
 });

@@ -6,10 +6,14 @@ import { KIND_NAMES, UNITS, unitOf } from "#base/readings/kind";
 import { kindOfName } from "#base/readings/parse-value";
 import { unknownName } from "#base/text/nearest";
 import type { Cli } from "../../cli.ts";
+import { emptyIfFailed } from "../../client.ts";
+import type { NodeApiOptions } from "../../connect.ts";
 import { countOf, formatReading, kindText } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
 import { hasKeyboard } from "../../prompt.ts";
 import { displayRoomName, resolveTypedRoom, visibleRoom } from "../../room-names.ts";
+import { fetchDevices } from "../devices/lookup.ts";
+import { Backlog } from "./backlog.ts";
 import { type GivenFields, parseValue, type SentReading } from "./line.ts";
 import { postReadings } from "./post.ts";
 import { ReadingStream } from "./stream.ts";
@@ -47,14 +51,18 @@ export const commands = {
   },
 } satisfies CommandFile;
 
-async function send(cli: Cli, words: readonly string[], options: GivenFields): Promise<number> {
+async function send(
+  cli: Cli,
+  words: readonly string[],
+  options: GivenFields & NodeApiOptions,
+): Promise<number> {
   const [room, kind, value] = words;
   if (kind !== undefined && kindOfName(kind) === undefined) {
     throw new ExitError(EXIT.usage, unknownName("kind", kind, KIND_NAMES));
   }
 
   const given = { room, kind, unit: options.unit, sensor: options.sensor, field: options.field };
-  if (value === undefined) return sendInput(cli, given);
+  if (value === undefined) return sendInput(cli, given, options);
 
   const reading = parseValue(words.slice(2).join(" "), given);
   if (!reading.ok) throw new ExitError(EXIT.usage, reading.error);
@@ -83,7 +91,7 @@ function describeReading({ kind, value, unit }: SentReading): string {
   return `${kindText(kind)} ${shown}`.trim();
 }
 
-async function sendInput(cli: Cli, given: GivenFields): Promise<number> {
+async function sendInput(cli: Cli, given: GivenFields, target: NodeApiOptions): Promise<number> {
   if (hasKeyboard())
     throw new ExitError(
       EXIT.usage,
@@ -93,10 +101,12 @@ async function sendInput(cli: Cli, given: GivenFields): Promise<number> {
   // Fail at once for a wrong address or token. Retrying only makes sense once a Pi has responded.
   await cli.api.access();
 
+  const devices = given.room === undefined ? await fetchDevices(cli).catch(emptyIfFailed) : [];
   const stream = new ReadingStream({
     clock: { wallMs: () => Date.now(), monotonicMs: () => performance.now() },
     signal: cli.signal,
     post: (readings) => postReadings(cli, readings),
+    backlog: new Backlog(cli, devices, target),
     sleep,
     warn: (message) => cli.stderr(`watercooler: ${message}\n`),
   });

@@ -4,9 +4,11 @@
 import { createInterface } from "node:readline";
 import { PassThrough, type Readable } from "node:stream";
 import { EXIT, ExitError } from "#base/exit";
+import { isTooOld, valueAndAge } from "#base/readings/measurement";
 import { asSentence } from "#base/text/as-sentence";
 import { type Clock, type Millis, SECOND_MS } from "#base/time/time";
 import { ApiError } from "../../client.ts";
+import type { Backlog } from "./backlog.ts";
 import { type GivenFields, parseLine, type SentReading } from "./line.ts";
 
 /** The number of readings that fit into the body of one request. */
@@ -24,6 +26,7 @@ const TEMPORARY_STATUSES = [429, 502, 503, 504];
 interface StreamDeps {
   readonly clock: Clock;
   readonly signal: AbortSignal;
+  readonly backlog: Pick<Backlog, "save" | "close">;
   /** Sends all readings, or throws an ExitError. */
   post(readings: readonly SentReading[]): Promise<unknown>;
   sleep(spanMs: Millis): Promise<unknown>;
@@ -95,6 +98,8 @@ export class ReadingStream {
   }
 
   private async deliver(lines: readonly Line[]): Promise<void> {
+    if (lines.length === 0) return;
+
     const { signal, sleep } = this.deps;
     while (!signal.aborted) {
       const error = await this.tryPost(lines);
@@ -105,8 +110,8 @@ export class ReadingStream {
       await sleep(RETRY_MS);
     }
 
-    // After Ctrl-C, the lines that haven't been sent yet are lost.
-    this.counts.failed += lines.length;
+    // After Ctrl-C, keep the lines that haven't been sent yet.
+    this.saveUnsent(lines);
   }
 
   private async tryPost(lines: readonly Line[]): Promise<ExitError | undefined> {
@@ -138,6 +143,7 @@ export class ReadingStream {
     if (error.code !== EXIT.unreachable && !TEMPORARY_STATUSES.includes(status)) return false;
 
     if (!this.isRetrying) this.deps.warn(`${asSentence(error.message)} Retrying every second.`);
+    if (status !== 429) this.deps.backlog.close();
     this.isRetrying = true;
     return true;
   }
@@ -146,12 +152,33 @@ export class ReadingStream {
    * Sends each half of a rejected batch separately, because one bad reading fails a whole request.
    */
   private async isolateRejectedLines(lines: readonly Line[], error: ExitError): Promise<void> {
-    const [first] = lines;
-    if (first !== undefined && lines.length === 1) return this.fail(first.number, error.message);
+    // Set the old lines aside at once. Finding each by halving would hold up the current readings.
+    const unsent = lines.length === 1 ? lines : lines.filter((line) => this.hasExpired(line));
+    const [first] = unsent;
+    if (first !== undefined) {
+      const others = unsent.length > 1 ? ` and ${unsent.length - 1} more` : "";
+      this.deps.warn(`line ${first.number}${others}: ${error.message}`);
+      this.saveUnsent(unsent);
+      return this.deliver(lines.filter((line) => !unsent.includes(line)));
+    }
 
     const half = Math.floor(lines.length / 2);
     await this.deliver(lines.slice(0, half));
     await this.deliver(lines.slice(half));
+  }
+
+  private hasExpired(line: Line): boolean {
+    const measured = valueAndAge(this.withTimestamp(line), this.deps.clock.wallMs());
+    return measured.ok && isTooOld(line.reading.kind, measured.value.ageMs);
+  }
+
+  private saveUnsent(lines: readonly Line[]): void {
+    const { backlog, signal } = this.deps;
+    this.counts.failed += lines.length;
+
+    // A reading without a time wasn't refused for its age, so importing it wouldn't help.
+    const readings = lines.map((line) => this.withTimestamp(line));
+    backlog.save(readings.filter(({ at }) => at !== undefined || signal.aborted));
   }
 
   /** Adds a line's arrival time to its reading if the line has been waiting for long. */

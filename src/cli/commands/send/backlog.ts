@@ -1,0 +1,85 @@
+// Saves the readings that `send` couldn't deliver in time, in a file that `history import` reads.
+
+import { appendFileSync, existsSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { resolve } from "node:path";
+import { stringify } from "csv-stringify/sync";
+import { unitOf } from "#base/readings/kind";
+import { valueAndAge } from "#base/readings/measurement";
+import { isCalled } from "#base/text/readable-id";
+import { messageOf } from "#base/time/deadline";
+import type { DeviceDocument } from "#office/devices/schemas";
+import type { Cli } from "../../cli.ts";
+import type { NodeApiOptions } from "../../connect.ts";
+import { forShell } from "../../format.ts";
+import type { SentReading } from "./line.ts";
+
+const ADVICE = "The unsent readings are saved in a file. An administrator can import it with:";
+
+export class Backlog {
+  private path: string | undefined;
+
+  /** `devices` give the rooms of readings that only name their sensor. */
+  constructor(
+    private readonly cli: Cli,
+    private readonly devices: readonly DeviceDocument[],
+    private readonly target: NodeApiOptions,
+  ) {}
+
+  /** Appends readings to the file. It never throws, because current readings must still be sent. */
+  save(readings: readonly SentReading[]): void {
+    const rows = readings.flatMap((reading) => this.toRow(reading) ?? []);
+    if (rows.length === 0) return;
+
+    const name = `watercooler-unsent-${Date.now()}-${process.pid}.csv`;
+    for (const path of [this.path ?? resolve(name), resolve(tmpdir(), name)]) {
+      const isNew = path !== this.path || !existsSync(path);
+      try {
+        appendFileSync(path, stringify(rows, { header: isNew }), { flag: isNew ? "ax" : "a" });
+      } catch (error) {
+        this.cli.stderr(`watercooler: Can't save the unsent readings: ${messageOf(error)}\n`);
+        continue;
+      }
+
+      this.path = path;
+      if (isNew)
+        this.suggestImport(rows.every(({ room }) => room) ? [path] : [path, "--room", "ROOM"]);
+      return;
+    }
+  }
+
+  /** Ends the file, because someone may already have imported it when the next outage ends. */
+  close(): void {
+    this.path = undefined;
+  }
+
+  /** Prints the command for the same Pi. It leaves out the token, which must stay out of logs. */
+  private suggestImport(words: string[]): void {
+    const { node, data } = this.target;
+    if (node !== undefined) words.push("--node", node);
+    if (data !== undefined) words.push("--data", data);
+
+    const command = `watercooler history import ${words.map(forShell).join(" ")}`;
+    this.cli.stderr(this.cli.hints.office(`${ADVICE}\n  ${command}\n`));
+  }
+
+  private toRow(reading: SentReading) {
+    const { sensor, kind, passage } = reading;
+    const nowMs = Date.now();
+    const measured = valueAndAge(reading, nowMs);
+    // A passage doesn't reveal how many people were in the room.
+    if (!measured.ok || passage !== undefined) return undefined;
+
+    const { value, ageMs = 0 } = measured.value;
+    const device = this.devices.find(({ id, name }) => id === sensor || isCalled(name, sensor));
+    return {
+      time: new Date(nowMs - ageMs).toISOString(),
+      room: reading.room ?? device?.room ?? "",
+      sensor,
+      kind,
+      // An import can't tell whether "21.125" has a thousands separator, but "21.1250" has none.
+      value: String(Number(value)).replace(/\.\d{3}$/, "$&0"),
+      unit: unitOf(kind),
+    };
+  }
+}
