@@ -44,7 +44,7 @@ test("the home page shows each of ten failures at a glance, and only while it la
   const expectFailure = async (name: string, text: string) => {
     await headline(text).waitFor();
     await page.locator(".problem-badge").waitFor();
-    assert.equal(await headline("All rooms are fine").count(), 0);
+    assert.equal(await headline("No alerts").count(), 0);
     await screenshot(page, `failure-${name}`);
   };
   const expectRecovery = (text: string) => headline(text).waitFor({ state: "detached" });
@@ -55,7 +55,7 @@ test("the home page shows each of ten failures at a glance, and only while it la
     await expectRecovery(text);
   };
 
-  await headline("All rooms are fine").waitFor();
+  await headline("No alerts").waitFor();
 
   const plug = {
     platform: "shelly",
@@ -98,7 +98,7 @@ test("the home page shows each of ten failures at a glance, and only while it la
     first.send("POST", "/v1/readings", { sensor: "box", kind: "co2", value }).status;
   assert.equal(sendCo2(1_600), "202");
   await headline("Room 0 is stuffy").waitFor();
-  assert.equal(await headline("All rooms are fine").count(), 0);
+  assert.equal(await headline("No alerts").count(), 0);
   assert.equal(sendCo2(500), "202");
   await expectRecovery("Room 0 is stuffy");
 

@@ -30,7 +30,7 @@ import { serveKitchen, serveSixRooms } from "./served-office.ts";
 import { browser } from "./shared-browser.ts";
 import { openPage } from "./six-rooms.ts";
 
-const FINE = "All rooms are fine";
+const FINE = "No alerts";
 
 /** A browser script that exposes the live socket, so that a test can inject messages into it. */
 const KEEP_SOCKET = `window.WebSocket = class extends WebSocket {
@@ -126,7 +126,7 @@ for (const { name, role, path, reads } of READERS) {
 test("each type of alert shows its start time and its silence", { skip }, async (context) => {
   const { page, show } = await openReader(context, "administrator", "/");
   await openView(page, "Alerts");
-  await page.getByText("Nothing needs your attention").waitFor();
+  await page.getByText("No alerts", { exact: true }).waitFor();
 
   for (const type of Object.keys(PROBLEM_TYPES) as (keyof typeof PROBLEM_TYPES)[]) {
     const alert = asAlert(exampleOf(type));
@@ -209,7 +209,7 @@ test("one tap leads from any view to the list of alerts, which says what to do a
   await badge.click();
   list.mock.mockImplementation(() => []);
   refresh("nodes");
-  await page.getByText("Nothing needs your attention").waitFor();
+  await page.getByText("No alerts", { exact: true }).waitFor();
   assert.equal(await page.locator(".problem-badge").count(), 0);
   assert.deepEqual(problems, []);
 });

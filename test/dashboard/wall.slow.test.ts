@@ -330,7 +330,7 @@ test("each floor has its own wall page and plan, and rooms show their bookings",
 });
 
 for (const [path, text] of [
-  ["/wall?floor=3", "Salas sem problemas"],
+  ["/wall?floor=3", "Sem alertas"],
   ["/sign?room=porto", "Livre"],
 ] as const) {
   test(`${path} moves to another Pi when its own Pi goes offline`, {

@@ -124,7 +124,7 @@ export function ProblemsView({ office }: { readonly office: LiveOffice }) {
             group.alerts.map((problem) => searchText(problem, locale)).join(" ")
           }
           searchLabel={t("alerts.filter")}
-          empty={<EmptyState icon="fine" title={t("noProblems")} />}
+          empty={<EmptyState icon="fine" title={t("noAlerts")} />}
         />
         {!isAdministrator && <SignInNote text={t("choresAfterSignIn")} />}
         {isAdministrator && <ConflictList office={office} />}

@@ -48,9 +48,9 @@ export function Glance({ office, problems, counts }: Props) {
   const named = problems.filter((problem) => !isSuggestion(problem));
   const parts = troubleParts(office, named, locale);
 
-  // An office without any readings gets neither "all fine" nor the counts.
+  // An office without any readings gets neither "No alerts" nor the counts.
   if ([...office.rooms.values()].some(({ readings }) => Object.keys(readings).length > 0)) {
-    if (parts.length === 0) parts.push({ tone: "fine", text: t("allFine") });
+    if (parts.length === 0) parts.push({ tone: "fine", text: t("noAlerts") });
     if (counts !== "none") parts.push(...countParts(office, t));
   }
 

@@ -159,6 +159,7 @@ function Air({ room: { readings, out_of_range } }: { readonly room: RoomDocument
   const degrees = currentTemperature(readings.temperature);
   const co2 = readings.co2?.stale === false ? Number(readings.co2.value) : undefined;
   const isStuffy = out_of_range.includes("stuffy");
+  const look = out_of_range.find((discomfort) => discomfort !== "stuffy");
   if (degrees === undefined && co2 === undefined) return null;
 
   return (
@@ -166,6 +167,7 @@ function Air({ room: { readings, out_of_range } }: { readonly room: RoomDocument
       <h2>{t("doorSign.air")}</h2>
       <p>
         {degrees !== undefined && <b class="value">{format.quantity("temperature", degrees)} </b>}
+        {look && <span class="poor">{t(`roomLooks.${look}`)} </span>}
         {co2 !== undefined && (
           <span class={isStuffy ? "poor" : undefined}>
             {isStuffy && `${t("stuffy")}, `}

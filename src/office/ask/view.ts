@@ -95,7 +95,7 @@ interface OfficeReader {
   zone(): string;
   halfLifeMs(): Millis;
   readonly report: AskView["report"];
-  comfortIn(room: Pick<RoomView, "room" | "occupancy">): Comfort;
+  comfortIn(room: Pick<RoomView, "room" | "occupancy" | "readings">): Comfort;
   bookings(): readonly BookingsDocument[];
 }
 
@@ -142,7 +142,8 @@ export function askView(
     targets: rooms.flatMap(({ targets }) => targets),
     actuators: redact(actuators.all()),
     thermostats: thermostats.all(),
-    comfortIn: (room) => office.comfortIn(rooms.find((view) => view.room === room) ?? { room }),
+    comfortIn: (room) =>
+      office.comfortIn(rooms.find((view) => view.room === room) ?? { room, readings: [] }),
     bookings: new Map(
       redact(office.bookings()).flatMap((calendar) =>
         calendar.updated_at ? [[calendar.room, calendar]] : [],

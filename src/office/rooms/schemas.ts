@@ -264,7 +264,8 @@ export const roomSchema = v.object({
   out_of_range: described(
     list(word(DISCOMFORTS)),
     "The ways in which the room is outside its comfort range now. The range only applies during " +
-      "the room's working hours and while it is in use. Stale readings are ignored.",
+      "the room's working hours, while it is in use, and beyond the limit of a critical rule. " +
+      "Stale readings are ignored.",
   ),
   readings: described(
     v.record(v.string(), roomValueSchema),

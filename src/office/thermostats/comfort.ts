@@ -1,11 +1,12 @@
 // The comfort range, by which room cards, answers, the history and the report all judge a room.
 // A room is out of range when its temperature or CO₂ level is outside the range during its working
-// hours, or while it is in use.
+// hours, or while it is in use. Beyond the limit of a critical rule, it is out of range at any hour.
 
 import { KINDS, type Kind } from "#base/readings/kind";
 import { CLOCK_SET_S, SECOND_MS } from "#base/time/time";
 import { workingPeriod } from "#base/time/week";
 import { type ComfortSettings, DISCOMFORTS, type Discomfort } from "#config/shared/comfort-range";
+import { roomsFeature } from "../rooms/feature.ts";
 import { roomTable } from "../rooms/tables.ts";
 import { equipmentByRoom } from "../rooms/targets/equipment.ts";
 import type { RoomView } from "../rooms/views.ts";
@@ -29,7 +30,7 @@ export interface ComfortLimits {
 
 export interface Comfort {
   readonly limits: ComfortLimits;
-  /** The limits apply while the room is in use, and in its working hours. */
+  /** The limits apply while the room is in use or beyond a critical limit, and in its working hours. */
   readonly applies: boolean;
 }
 
@@ -68,7 +69,7 @@ function settingsIn({ context }: Thermostats, room: string): ComfortSettings {
 /** Returns a room's current limits, and whether they apply at the moment. */
 export function comfortIn(
   thermostats: Thermostats,
-  view: Pick<RoomView, "room" | "occupancy">,
+  view: Pick<RoomView, "room" | "occupancy" | "readings">,
 ): Comfort {
   const nowMs = thermostats.nowMs();
   const hasClock = nowMs >= CLOCK_SET_S * SECOND_MS;
@@ -76,12 +77,30 @@ export function comfortIn(
     limits: limitsIn(thermostats, view.room),
     // This is computed lazily, because it is only needed for the few rooms that exceed a limit.
     get applies() {
-      if (view.occupancy?.state === "taken") return true;
+      if (view.occupancy?.state === "taken" || findExtremes(thermostats, view).length > 0)
+        return true;
       // Standby lets an empty room leave the range on purpose.
       if (view.occupancy?.state === "empty" && thermostats.usesStandby(view.room)) return false;
       return hasClock && workingPeriod(thermostats.weekOf(view.room), nowMs).isWorking;
     },
   };
+}
+
+/** Returns the ways in which a room is beyond a critical limit, even if no alert is due yet. */
+function findExtremes({ context }: Thermostats, view: Pick<RoomView, "room" | "readings">) {
+  const rules = context.use(roomsFeature).rules();
+  return rules.flatMap((rule) => {
+    const { kind, room = view.room, above = Infinity, below = -Infinity } = rule;
+    const isConditional = (rule.sensor ?? rule.hours ?? rule.days ?? rule.while) !== undefined;
+    if (rule.severity !== "critical" || room !== view.room || isConditional) return [];
+
+    const reading = view.readings.find((candidate) => candidate.kind === kind && !candidate.stale);
+    if (reading === undefined) return [];
+
+    const limits = { co2_ppm: above, too_warm_degc: above, too_cold_degc: below };
+    const checked = (rule.eachSensor && reading.disagreement) || [reading];
+    return checked.flatMap(({ value }) => discomfortOf(limits, reading.kind, Number(value)) ?? []);
+  });
 }
 
 /**
@@ -104,6 +123,7 @@ export function discomfortOf(limits: ComfortLimits, kind: Kind, value: number) {
 
 /** Returns the ways in which a room is currently outside its comfort range. */
 export function findDiscomforts(thermostats: Thermostats, view: RoomView): readonly Discomfort[] {
+  const extremes = findExtremes(thermostats, view);
   const judgeBy = (limits: ComfortLimits) =>
     view.readings.map(
       ({ kind, value, stale }) => !stale && discomfortOf(limits, kind, Number(value)),
@@ -111,10 +131,11 @@ export function findDiscomforts(thermostats: Thermostats, view: RoomView): reado
 
   // A thermostat's setpoints only ever widen the range. Most rooms are within the configured range
   // anyway, so their thermostats don't have to be read.
-  if (!judgeBy(limitsOf(settingsIn(thermostats, view.room))).some(Boolean)) return [];
+  const isOutside = judgeBy(limitsOf(settingsIn(thermostats, view.room))).some(Boolean);
+  if (!isOutside && extremes.length === 0) return [];
 
   const { limits, applies } = comfortIn(thermostats, view);
-  const found = applies ? judgeBy(limits) : [];
+  const found = applies ? [...extremes, ...judgeBy(limits)] : [];
   return DISCOMFORTS.filter((discomfort) => found.includes(discomfort));
 }
 

@@ -132,3 +132,21 @@ for (const [name, scene, expected] of CASES) {
     assert.equal(await troublesIn(context, { ...WARM, ...scene }), expected);
   });
 }
+
+test("a room beyond a critical limit is marked at once, even at night", async (context) => {
+  const office = new MemoryOffice(context);
+  const pi = await office.add("lab-pi", "lab");
+  pi.host.parts.clock.step(18 * HOUR_MS);
+
+  for (const [degC, expected] of [
+    [36, []],
+    [45, ["warm"]],
+    [12, []],
+    [2, ["cold"]],
+  ] as const) {
+    pi.measure(degC);
+    await office.run(SECOND_MS);
+    const room = await pi.call<RoomDocument>("GET /v1/rooms/lab");
+    assert.deepEqual(room.out_of_range, expected, `${degC} °C`);
+  }
+});
