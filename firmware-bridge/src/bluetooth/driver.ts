@@ -45,7 +45,7 @@ const FAULTS: Readonly<Record<NonNullable<Decoded["problem"]>, Fault>> = {
 
 interface BluetoothConfig {
   readonly mac: string;
-  readonly sends: keyof typeof SILENCE_MS.bluetooth;
+  readonly sends: "regularly" | "changes";
   readonly password?: string;
   readonly channels?: ChosenChannels;
 }
@@ -68,8 +68,7 @@ export function bluetoothDriver(config: BluetoothConfig, deps: PlatformDeps): Wi
 
   let lastAccepted: (Decoded & { readonly heardMs: Millis }) | undefined;
   let previousValues: Decoded["values"] | undefined;
-  const silenceMs = () =>
-    SILENCE_MS.bluetooth[lastAccepted?.sendsOnlyChanges ? "changes" : config.sends];
+  const sends = () => (lastAccepted?.sendsOnlyChanges ? "changes" : config.sends);
 
   /** All ambient channels seen so far, because a sender may spread them over several packets. */
   const known = new Map<string, NamedChannel>();
@@ -100,7 +99,7 @@ export function bluetoothDriver(config: BluetoothConfig, deps: PlatformDeps): Wi
   function isForged({ problem, counter = 0 }: Decoded): boolean {
     if (key === undefined || lastAccepted === undefined) return false;
     const quietMs = deps.clock.monotonicMs() - lastAccepted.heardMs;
-    if (quietMs > silenceMs()) return false;
+    if (quietMs > SILENCE_MS[sends()]) return false;
 
     const lastCounter = lastAccepted.counter ?? 0;
     const isCounterNearZero = counter < Math.min(RESTART_COUNTER_MAX, lastCounter / 2);
@@ -128,7 +127,10 @@ export function bluetoothDriver(config: BluetoothConfig, deps: PlatformDeps): Wi
 
   return {
     get silenceMs() {
-      return silenceMs();
+      return SILENCE_MS[sends()];
+    },
+    get hasNoTimer() {
+      return sends() === "changes" || lastAccepted?.needsScanResponse;
     },
     explainSilence: () =>
       radio.isSilentAfterReset ? deviceFault(diagnose("bluetooth-silent")) : undefined,

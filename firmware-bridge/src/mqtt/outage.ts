@@ -31,9 +31,12 @@ export class Outage {
     if (outageMs < OUTAGE_MS_MIN) return;
 
     // A message without values confirms that the previous values are still valid. If the outage is
-    // over but they aren't, the sensor counts as "awaited" until its next report.
+    // over but they aren't, the sensor counts as silent until its next report.
     const isStillValid = outageMs < OUTAGE_MS_MAX && nowMs < expiresMs;
     if (problem === undefined && isStillValid) reception.hear({ values: [] });
-    else reception.fail(problem ?? fault("sensor-awaited"));
+    else
+      reception.fail(
+        problem ?? fault("sensor-silent", { silent_s: Math.floor(outageMs / SECOND_MS) }),
+      );
   }
 }

@@ -22,7 +22,7 @@ import { Outage } from "./outage.ts";
 /** Passes on a device's live reports. Old reports are only used for contact and leak sensors. */
 export class MqttSensor implements WirelessDriver {
   /** How long the device may send nothing before it counts as silent. */
-  silenceMs = SILENCE_MS.mqtt.changes;
+  readonly silenceMs = SILENCE_MS.daily;
   hasOnlySlowKinds = false;
   private heardMs: Millis = Number.NEGATIVE_INFINITY;
   /** Reports a failure once the broker or the device has been unavailable for a while. */
@@ -30,7 +30,7 @@ export class MqttSensor implements WirelessDriver {
   private link: DiscoveredLink | undefined;
   /** Tracks when each value was really measured, because Zigbee2MQTT repeats unchanged values. */
   private readonly times = new MeasuringTimes();
-  /** The channels from which `sensors`, `channelChoices` and `silenceMs` were last derived. */
+  /** The channels from which `sensors` and `channelChoices` were last derived. */
   private announced: readonly Channel[] | undefined;
   private sensors: readonly Channel[] = [];
   private channelChoices: readonly ChannelChoice[] = [];
@@ -117,7 +117,6 @@ export class MqttSensor implements WirelessDriver {
     const sensors = device.sensors(this.chosen);
     this.sensors = sensors;
     this.channelChoices = device.choices(this.chosen);
-    this.silenceMs = SILENCE_MS.mqtt[hasPeriodicValues(sensors) ? "regularly" : "changes"];
     this.hasOnlySlowKinds = sensors.every(({ role }) => !isKind(role) || isSlowKind(role));
   }
 
@@ -130,13 +129,9 @@ export class MqttSensor implements WirelessDriver {
   }
 }
 
-function hasPeriodicValues(sensors: readonly Channel[]): boolean {
-  return reportsRegularly(sensors.map(({ role }) => role));
-}
-
 /** Whether a device has values that it reports regularly, and not only changes. */
-export function reportsRegularly(roles: readonly string[]): boolean {
+function hasPeriodicValues(sensors: readonly Channel[]): boolean {
   // Many leak sensors also have a thermometer, but still sleep for most of the day.
-  if (roles.includes("leak")) return false;
-  return roles.some((role) => isKind(role) && isSlowKind(role));
+  if (sensors.some(({ role }) => role === "leak")) return false;
+  return sensors.some(({ role }) => isKind(role) && isSlowKind(role));
 }

@@ -12,7 +12,6 @@ import { type Millis, SECOND_MS } from "#base/time/time";
 import type { Reception, WirelessDriver } from "../wireless/wireless-sensor.ts";
 import type { DiscoveryDeps } from "./discovery.ts";
 import { Outage } from "./outage.ts";
-import { reportsRegularly } from "./sensor.ts";
 
 /** How often the subscription is checked, and renewed if the connection was lost. */
 const CHECK_MS = 5 * SECOND_MS;
@@ -31,12 +30,9 @@ export class TopicSensor implements WirelessDriver {
     private readonly options: LineOptions,
   ) {}
 
-  /**
-   * The longest expected time between two messages. It depends on whether the device reports
-   * regularly, like a thermometer, or only on changes, like a door contact.
-   */
+  /** A measurement changes every day, but a door can stay closed for longer. */
   get silenceMs(): Millis {
-    return SILENCE_MS.mqtt[reportsRegularly([...this.kinds]) ? "regularly" : "changes"];
+    return this.hasOnlySlowKinds ? SILENCE_MS.daily : SILENCE_MS.changes;
   }
 
   get hasOnlySlowKinds(): boolean {

@@ -18,11 +18,12 @@ import type { Diagnosis } from "#base/problems/diagnosis";
 import { type Fault, fault } from "#base/problems/fault";
 import { isPlausible, KINDS, type Kind, targetRange } from "#base/readings/kind";
 import type { Passage } from "#base/readings/passage";
-import type { Reading, Sending } from "#base/readings/reading";
+import type { Limits, Reading, Sending } from "#base/readings/reading";
 import type { Rhythm } from "#base/readings/rhythm";
 import {
   type Previous,
   periodicValidity,
+  regularValidity,
   rhythmAfter,
   sentValidity,
   type Validity,
@@ -96,8 +97,10 @@ interface Channel {
   last: Reading;
   heardMs: Millis;
   validity: Validity;
-  /** The learned sending pattern. It is only set for scripts and boards. */
+  /** The learned sending pattern. It is only set for sensors that decide when to send. */
   rhythm?: Rhythm;
+  /** The limits of a wireless value, if its rhythm is regular. */
+  limits?: Limits | undefined;
   readonly spikeGate: ReturnType<typeof createSpikeGate>;
   readonly isStuck: ReturnType<typeof createStuckDetector>;
   /** The filters, which are created when the first value is accepted. */
@@ -126,6 +129,10 @@ export class FilteredSensor implements Sensor {
   private readonly channels = new Map<string, Channel>();
   /** The channels that a script or board sent before this sensor started, but not since. */
   private readonly awaited = new Map<string, Expectation>();
+  /** The regular wireless channels that another Pi has published since this Pi last heard them. */
+  private readonly published = new Map<string, { heardMs: Millis; validity: Limits }>();
+  /** When any of the device's values last changed. */
+  private changedMs = Number.NEGATIVE_INFINITY;
   private readonly offsets = new Map<string, number>();
   private readonly refused = new Map<string, number>();
   /** When a reading was last refused because there are too many channels. */
@@ -173,20 +180,24 @@ export class FilteredSensor implements Sensor {
   holds(name: ChannelName, ageMs: Millis): boolean {
     const channel = this.channels.get(keyOf(name));
     const status = this.status();
-    if (channel?.isStale || this.deps.leftOut?.includes(name.kind)) return false;
+    if (!status?.isAlive || channel?.isStale || this.deps.leftOut?.includes(name.kind))
+      return false;
 
-    // Until this Pi has received any values, it can't tell which channels the device has. It trusts
-    // a value that another Pi published, as long as the device is alive and the value isn't too
-    // old.
-    if (channel === undefined) {
-      const isUnheard = status?.isAlive === true && this.channels.size === 0;
-      return isUnheard && ageMs <= wirelessHoldMs(name.kind, status.silenceMs);
-    }
+    const kinds = [...this.channels.values()].map(({ last }) => last.kind);
+    const limits = channel?.limits ?? this.published.get(keyOf(name))?.validity;
+    const validMs = limits?.validMs ?? wirelessHoldMs(name.kind, kinds, status.silenceMs);
 
-    // Only wireless devices have a status. Any other value is valid for two update intervals.
-    const quietMs = this.deps.clock.monotonicMs() - channel.heardMs;
-    if (status === undefined) return quietMs <= channel.last.everyMs * 2;
-    return status.isAlive && quietMs <= wirelessHoldMs(name.kind, status.silenceMs);
+    // Until this Pi has received any values, it can't tell which channels the device has, so it
+    // trusts a value that another Pi published.
+    if (channel === undefined) return kinds.length === 0 && ageMs <= validMs;
+    return this.deps.clock.monotonicMs() - channel.heardMs <= validMs;
+  }
+
+  expect(reading: Pick<Reading, "sensor" | "kind" | "limits">, takenMs: Millis): void {
+    const key = keyOf(reading);
+    const heardMs = Math.max(takenMs, this.channels.get(key)?.heardMs ?? takenMs);
+    if (reading.limits === undefined) this.published.delete(key);
+    else this.published.set(key, { heardMs, validity: reading.limits });
   }
 
   calibrate(sensor: string, kind: Kind, offset: number): void {
@@ -256,7 +267,9 @@ export class FilteredSensor implements Sensor {
 
     const nowMs = this.deps.clock.monotonicMs();
     const channel = known ?? this.addChannel(reading);
-    if (this.deps.isProgram) this.learnRhythm(channel, reading, nowMs);
+    if (value !== channel.last.value) this.changedMs = nowMs;
+    if (this.deps.isProgram || this.deps.guard === "wireless")
+      this.learnRhythm(channel, reading, nowMs);
     channel.last = reading;
     channel.heardMs = nowMs;
 
@@ -348,9 +361,19 @@ export class FilteredSensor implements Sensor {
       ? { value: last.value, rhythm: known, pauseMs: nowMs - heardMs }
       : this.deps.recall?.(reading);
 
-    const rhythm = rhythmAfter(reading, previous);
-    const heartbeatMs = heartbeatOf(this.filtersOf(reading.kind));
+    const steadyMs = nowMs - this.changedMs;
+    const rhythm = rhythmAfter(reading, previous && { ...previous, steadyMs });
     channel.rhythm = rhythm;
+
+    if (this.deps.guard === "wireless") {
+      channel.limits = this.status()?.hasNoTimer
+        ? undefined
+        : regularValidity(reading.kind, rhythm);
+      this.published.delete(keyOf(reading));
+      return;
+    }
+
+    const heartbeatMs = heartbeatOf(this.filtersOf(reading.kind));
     channel.validity = sentValidity(reading, { rhythm, before: previous?.value }, heartbeatMs);
     this.awaited.delete(keyOf(reading));
   }
@@ -406,9 +429,15 @@ export class FilteredSensor implements Sensor {
     const valueFault = channels.find(
       (channel) => channel.fault !== undefined && isRecent(channel),
     )?.fault;
-    // A wireless driver detects silence by itself.
-    if (valueFault !== undefined || status !== undefined) return valueFault;
-    return detectSilence([...channels, ...this.awaited.values()], nowMs);
+    if (valueFault !== undefined) return valueFault;
+    if (status === undefined) return detectSilence([...channels, ...this.awaited.values()], nowMs);
+
+    // If a wireless device only sends changes, its driver looks out for signs of life instead.
+    const heard = channels.map(({ heardMs, limits }) => ({
+      heardMs,
+      validity: limits ?? { overdueMs: Infinity },
+    }));
+    return detectSilence([...heard, ...this.published.values()], nowMs);
   }
 
   private countRefusal(reason: string): void {
@@ -484,9 +513,18 @@ export class FilteredSensor implements Sensor {
     const heartbeatMs = heartbeatOf(this.filtersOf(channel.last.kind));
     const everyMs = channel.isStale ? 0 : Math.max(channel.validity.everyMs, heartbeatMs);
     const ageMs = Math.round(nowMs - measuredMs);
-    const sending = describeSending(channel, measuredMs);
+    const sending = this.deps.isProgram && describeSending(channel, measuredMs);
+    const { limits } = channel;
     // We use `Object.assign`, because a spread that adds a field is slow in Node 20.
-    this.emit?.(Object.assign({}, channel.last, { value, everyMs, ageMs }, sending && { sending }));
+    this.emit?.(
+      Object.assign(
+        {},
+        channel.last,
+        { value, everyMs, ageMs },
+        sending && { sending },
+        limits && { limits },
+      ),
+    );
   }
 
   /** Adds the offset, and clamps the result to the kind's range, so that 99% plus 3 gives 100%. */
@@ -545,7 +583,7 @@ function detectSilence(channels: readonly Expectation[], nowMs: Millis): Fault |
   const silentMs = Math.min(...expected.map(({ validity }) => validity.overdueMs));
   if (expected.length === 0 || channels.some((channel) => nowMs - channel.heardMs <= silentMs))
     return undefined;
-  return fault("sensor-without-values", { silent_s: Math.round(silentMs / SECOND_MS) });
+  return fault("sensor-silent", { silent_s: Math.round(silentMs / SECOND_MS) });
 }
 
 /**

@@ -27,6 +27,8 @@ export interface SensorStatus {
   readonly isAlive: boolean;
   /** The longest expected interval between two reports of a slow value, such as temperature. */
   readonly silenceMs?: Millis;
+  /** True if the pauses between messages say nothing about a timer in the device. */
+  readonly hasNoTimer?: boolean | undefined;
   /**
    * True if the device only has slow values, and sends them so often that a new listener soon
    * receives all of them.
@@ -77,6 +79,11 @@ export interface Sensor {
    * `ageMs` is the time since the value was measured, as far as the office knows.
    */
   holds?(channel: Pick<Reading, "sensor" | "kind">, ageMs: Millis): boolean;
+  /**
+   * Adopts the limits that another Pi has published with a value, because this Pi may not have
+   * listened for long enough to learn them. The value was measured at the monotonic `takenMs`.
+   */
+  expect?(reading: Pick<Reading, "sensor" | "kind" | "limits">, takenMs: Millis): void;
   /** For door counters, adds a listener for each person who passes once the sensor has started. */
   onPassage?(listener: (passage: Passage) => void): void;
   /** For sensors with filters, adds `offset` to every filtered value, including the latest one. */

@@ -3,7 +3,7 @@
 import { diagnose } from "#base/problems/diagnoses";
 import type { Diagnosis } from "#base/problems/diagnosis";
 import { faultOfError } from "#base/problems/fault-error";
-import { SILENCE_MS } from "#base/readings/validity";
+import { LATE_MS } from "#base/readings/validity";
 import { SECOND_MS } from "#base/time/time";
 import type { Measurement } from "../sensors/polled-sensor.ts";
 import type { BaseConfig, SensorDeps } from "../sensors/sensor.ts";
@@ -39,7 +39,8 @@ export function createPollingDriver(
   let choices: DeviceMessage["choices"];
   return {
     // The device counts as silent after this long without a message.
-    silenceMs: updateIntervalMs + SILENCE_MS.polled,
+    silenceMs: updateIntervalMs + LATE_MS,
+    hasNoTimer: true,
     choices: () => choices,
     listen(reception) {
       let before: readonly Measurement[] = [];

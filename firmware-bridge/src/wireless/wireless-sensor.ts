@@ -34,7 +34,7 @@ export interface Reception {
 }
 
 /** The driver of a device that sends by itself. */
-export interface WirelessDriver {
+export interface WirelessDriver extends Pick<SensorStatus, "hasNoTimer"> {
   /** How long the device may go without a message before it counts as silent. This can change. */
   readonly silenceMs: Millis;
   /** True if the device has described its values, and none of them is an event such as motion. */
@@ -117,13 +117,14 @@ export class WirelessSensor implements Sensor {
 
   status(): SensorStatus {
     const isAlive = this.failure === undefined && !this.isSilent();
-    const { silenceMs } = this.driver;
+    const { silenceMs, hasNoTimer } = this.driver;
     const signal = isAlive ? this.signal : undefined;
     const isFrequent = this.isFrequent();
     return {
       isAlive,
       isFrequent,
       silenceMs,
+      hasNoTimer,
       battery: this.battery,
       signal,
       choices: this.choices(),

@@ -20,6 +20,8 @@ const SUCCESSORS = new Map<string, ProblemType>([
   ["valve-unconfirmed", "command-unconfirmed"],
   ["valve-mode-auto", "valve-mode-unknown"],
   ["rule-without-device", "rule-ignored"],
+  ["sensor-without-values", "sensor-silent"],
+  ["sensor-awaited", "sensor-silent"],
 ]);
 
 /** These types became the figure `limit` of "limit-reached". */
@@ -66,6 +68,10 @@ export function successorOf(stored: string): string {
 
 /** Returns a stored or received fault as this version would report it. */
 export function currentFault(stored: Fault): Fault {
+  // This fault had no figures. It followed an outage of at least two minutes.
+  if (stored.type === "sensor-awaited")
+    return { type: "sensor-silent", figures: { silent_s: 120 } };
+
   const limit = LIMITS.find((name) => name === stored.type);
   if (limit) return limitFault(limit, stored.figures);
 

@@ -258,8 +258,6 @@ export const PROBLEM_TYPES = {
     example: { address: "192.0.2.50", reason: "timeout" },
   },
   "sensor-silent": { ...BROKEN_DEVICE, example: { silent_s: 900 } },
-  "sensor-without-values": { ...BROKEN_DEVICE, example: { silent_s: 180 } },
-  "sensor-awaited": UNREACHABLE_DEVICE,
   "sensor-value-failing": { ...BROKEN_DEVICE, ofOneValue: true, example: DETAIL },
   "sensor-stuck": {
     ...BROKEN_DEVICE,

@@ -29,6 +29,16 @@ export interface Reading {
   readonly isPassage?: true;
   /** Only set for a value that was sent by a script or a board. */
   readonly sending?: Sending | undefined;
+  /** Only set for a wireless value that is sent regularly, so that all Pis use the same limits. */
+  readonly limits?: Limits | undefined;
+}
+
+/** The time limits for one value, counted from its last reading. */
+export interface Limits {
+  /** After this time the value is stale. */
+  readonly validMs: Millis;
+  /** After this time the silence is a problem. Infinity if no further reading is expected. */
+  readonly overdueMs: Millis;
 }
 
 /** Describes how regularly a script or a board sends a value. */

@@ -1,5 +1,5 @@
-// Learns how often a script or a board sends one of its values, so that `validity.ts` can tell when
-// the value is stale or overdue. It uses these terms:
+// Learns how often a sensor sends one of its values, so that `validity.ts` can tell when the value
+// is stale or overdue. It uses these terms:
 // - A "pause" is the time between two readings.
 // - A "burst" is a group of readings in quick succession, which counts as a single reading.
 // - The "beat" is the regular interval of a sender that runs on a timer.
@@ -16,11 +16,10 @@ export interface Rhythm {
   readonly burstMs: Millis;
   /** The number of pauses so far, up to `PAUSES_UNTIL_ESTABLISHED`. */
   readonly count: number;
-  /**
-   * 1 once the same value has arrived twice in a row, which shows that the sender doesn't only send
-   * changes. Otherwise 0.
-   */
+  /** 1 once the same value has arrived twice in a row. Otherwise 0. */
   readonly repeats: number;
+  /** The evidence that the beat comes from a timer, from 0 to `BEATS_UNTIL_REGULAR`. */
+  readonly beats?: number | undefined;
   /** The longest recent interruption, up to `REST_MS`. 0 if there was none. */
   readonly gapMs: Millis;
   /** The time since that interruption. It is forgotten after a day. */
@@ -39,6 +38,11 @@ export const NO_RHYTHM: Rhythm = {
 export const PAUSES_MAX = 8;
 /** After this many pauses, the sender must be a program. Nobody types so many readings by hand. */
 export const PAUSES_UNTIL_ESTABLISHED = 30;
+/**
+ * A sensor that only sends changes also has a beat while a room warms up, but not for this many
+ * readings in a row.
+ */
+export const BEATS_UNTIL_REGULAR = 100;
 /** An interruption of this length is assumed to be a night or a weekend. */
 export const REST_MS = 4 * HOUR_MS;
 /** Readings within this time count as one. It deliberately isn't a multiple of a usual interval. */
@@ -48,13 +52,20 @@ const BEAT = { pausesMin: 5, shareMin: 0.75 };
 /** A pause is close to the median if it differs by at most this share of it, plus `extraMs`. */
 const TOLERANCE = { share: 0.25, extraMs: 2 * SECOND_MS };
 
-/** Returns the rhythm after another reading, which arrived `pauseMs` after the previous one. */
-export function withPause(rhythm: Rhythm, pauseMs: Millis): Rhythm {
+/**
+ * Returns the rhythm after another reading, which arrived `pauseMs` after the previous one. If the
+ * reading keeps the beat, `evidence` is added to `beats`.
+ */
+export function withPause(rhythm: Rhythm, pauseMs: Millis, evidence: number): Rhythm {
   const totalMs = rhythm.burstMs + Math.max(0, Math.round(pauseMs));
   if (totalMs < BURST_MS) return { ...rhythm, burstMs: totalMs };
 
+  const pausesMs = [...rhythm.pausesMs, totalMs].slice(-PAUSES_MAX);
+  const beatMs = detectBeat(pausesMs);
+  const beats = (rhythm.beats ?? 0) + (beatMs && totalMs <= beatMs ? evidence : 0);
   return {
-    pausesMs: [...rhythm.pausesMs, totalMs].slice(-PAUSES_MAX),
+    pausesMs,
+    beats: beatMs === undefined ? 0 : Math.min(beats, BEATS_UNTIL_REGULAR),
     burstMs: 0,
     count: Math.min(rhythm.count + 1, PAUSES_UNTIL_ESTABLISHED),
     repeats: rhythm.repeats,
@@ -63,7 +74,7 @@ export function withPause(rhythm: Rhythm, pauseMs: Millis): Rhythm {
 }
 
 /** Returns a regular sender's interval, or undefined if its pauses are too few or too uneven. */
-export function detectBeat({ pausesMs }: Rhythm): Millis | undefined {
+export function detectBeat(pausesMs: readonly Millis[]): Millis | undefined {
   if (pausesMs.length < BEAT.pausesMin) return undefined;
 
   const medianMs = medianOf(pausesMs);

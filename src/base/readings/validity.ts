@@ -2,22 +2,18 @@
 //
 // These are separate questions. A stale value is not used, so that no heater follows an old
 // temperature. But silence is only a problem if a reading was expected. Both answers depend on how
-// the sensor reports: periodically, on change, or per event, such as a "passage" through a door.
-//
-// For scripts and boards, `rhythm.ts` learns a "rhythm" from the pauses between their readings:
-// - The beat is the regular interval of a sender that runs on a timer.
-// - A gap is a pause of more than twice the usual length. `gapMs` is the longest recent one, or 0.
-// - A rest is a gap of at least four hours (`REST_MS`), such as a night.
-// - A burst is several readings in quick succession, which count as one.
-// - `repeats` is 1 once the same value has arrived twice in a row, and `count` counts the pauses.
+// the sensor reports, and not on how it is connected:
+// - It reports regularly if it has an interval, or if `rhythm.ts` finds that it runs on a timer.
+// - Otherwise, we assume that it only reports changes, so that silence means a steady value.
 //
 // States are stored as numbers. Motion and leaks are 1 while detected, and a contact is 0 while its
 // door or window is open.
 
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../time/time.ts";
 import { isBooleanKind, isSlowKind, type Kind } from "./kind.ts";
-import type { Reading } from "./reading.ts";
+import type { Limits, Reading } from "./reading.ts";
 import {
+  BEATS_UNTIL_REGULAR,
   detectBeat,
   NO_RHYTHM,
   PAUSES_UNTIL_ESTABLISHED,
@@ -26,14 +22,9 @@ import {
   withPause,
 } from "./rhythm.ts";
 
-/** The time limits for one value, all counted from its last reading. */
-export interface Validity {
+export interface Validity extends Limits {
   /** The longest normal pause until the next reading. */
   readonly everyMs: Millis;
-  /** After this time the value is stale. */
-  readonly validMs: Millis;
-  /** After this time the silence is a problem. Infinity if no further reading is expected. */
-  readonly overdueMs: Millis;
 }
 
 /** A reading as its driver gives it. Its `everyMs` is the configured interval, or 0 without one. */
@@ -45,6 +36,8 @@ export interface Previous {
   readonly rhythm: Rhythm;
   /** The time since it arrived. Undefined after a restart, which leaves that time unknown. */
   readonly pauseMs: Millis | undefined;
+  /** The time since any of the device's values last changed. */
+  readonly steadyMs?: Millis;
 }
 
 /** A steady value is written again this often, so that it does not look like a dead sensor. */
@@ -53,7 +46,7 @@ export const HEARTBEAT_MS = 5 * MINUTE_MS;
  * How late a reading may be before the previous one is stale. Actuators must reach a safe state
  * within two minutes, and need the remaining seconds to be notified and to switch.
  */
-const LATE_MS = 110 * SECOND_MS;
+export const LATE_MS = 110 * SECOND_MS;
 /** An allowance for a busy node and for the reading's journey through the mesh. */
 const TRANSIT_MS = 15 * SECOND_MS;
 /**
@@ -64,17 +57,14 @@ const FOLLOWED_MS_MAX = 3 * HOUR_MS;
 /** How long a door can go unused, so that its sensor has nothing to report. */
 const LONG_WEEKEND_MS = 5 * DAY_MS;
 
-/**
- * How long a wireless device may send nothing before it is reported as silent. This depends on
- * whether it reports regularly, or only when something changes.
- */
+/** How long a device may send nothing at all, depending on what is known about how it reports. */
 export const SILENCE_MS = {
-  /** The regular limit covers three active scans, and is longer than sensors usually sleep. */
-  bluetooth: { regularly: 15 * MINUTE_MS, changes: LONG_WEEKEND_MS },
-  /** Zigbee thermometers report at least hourly. Zigbee2MQTT allows a contact sensor 25 hours. */
-  mqtt: { regularly: FOLLOWED_MS_MAX, changes: 25 * HOUR_MS },
-  /** A device that a Pi polls gets this time on top of its interval. */
-  polled: 2 * MINUTE_MS,
+  /** It is said to broadcast regularly. This covers three active Bluetooth scans. */
+  regularly: 15 * MINUTE_MS,
+  /** It has something to report every day. Zigbee2MQTT also allows 25 hours. */
+  daily: 25 * HOUR_MS,
+  /** It sleeps until something happens. */
+  changes: LONG_WEEKEND_MS,
 };
 
 /**
@@ -99,10 +89,10 @@ export function periodicValidity(
   return { everyMs, validMs, overdueMs: validMs };
 }
 
-/** Returns the rhythm of a script or a board, updated with the reading that it has just sent. */
+/** Returns the rhythm of a sensor, updated with the reading that it has just sent. */
 export function rhythmAfter(sent: SentReading, previous: Previous | undefined): Rhythm {
   if (previous === undefined || sent.isPassage) return NO_RHYTHM;
-  const { rhythm, pauseMs } = previous;
+  const { rhythm, pauseMs, steadyMs = Infinity } = previous;
   if (pauseMs === undefined) return rhythm;
 
   // A state changes when people do something, so only repeated values reveal the sender's timer.
@@ -114,41 +104,69 @@ export function rhythmAfter(sent: SentReading, previous: Previous | undefined): 
   if (sent.kind === "leak" && sent.value !== 0) return rhythm;
 
   // Some motion sensors report every movement but never its end, so these aren't true repeats.
-  const isMovement = sent.kind === "motion" && sent.value !== 0;
-  const next = withPause(rhythm, pauseMs);
-  return isRepeat && !isMovement ? { ...next, repeats: 1 } : next;
+  if (sent.kind === "motion" && sent.value !== 0) return withPause(rhythm, pauseMs, 0);
+
+  // A message without news proves that there is a timer. A single repeated value doesn't, because
+  // many devices send all of their values whenever one of them changes.
+  const hasNoNews = isRepeat && steadyMs > pauseMs + SECOND_MS;
+  const next = withPause(rhythm, pauseMs, hasNoNews ? BEATS_UNTIL_REGULAR : 1);
+  return isRepeat ? { ...next, repeats: 1 } : next;
 }
 
 /**
- * Returns the validity of a value from a script or a board. `rhythm` must already include this
- * reading, and `before` is the previous value, if there was one.
+ * Returns the validity of a value from a sensor that decides when to send. `rhythm` must already
+ * include this reading, and `before` is the previous value, if there was one.
  */
 export function sentValidity(
   sent: SentReading,
   { rhythm, before }: { readonly rhythm: Rhythm; readonly before: number | undefined },
   heartbeatMs: Millis,
 ): Validity {
-  if (sent.isPassage) return neverOverdue(LONG_WEEKEND_MS);
-  if (isState(sent.kind)) {
-    const everyMs = intervalOfState(sent, rhythm);
-    if (everyMs === undefined) return neverOverdue(stateLifetimeMs(sent, before));
+  if (sent.isPassage) return validFor(LONG_WEEKEND_MS, Infinity);
 
-    const periodic = periodicValidity({ kind: sent.kind, everyMs }, heartbeatMs);
-    return sent.everyMs > 0 ? periodic : allowingRests(periodic, rhythm);
-  }
+  // The configured interval may be meant for the device's other values, so we need evidence that
+  // a state is repeated. Continued motion never sets `repeats`, but counts if it has no gaps.
+  const isRepeated = rhythm.repeats === 1 || (rhythm.count > 0 && rhythm.gapMs === 0);
+  const hasInterval = sent.everyMs > 0 && (isRepeated || !isState(sent.kind));
+  if (hasInterval) return periodicValidity(sent, heartbeatMs);
 
-  if (sent.everyMs > 0) return periodicValidity(sent, heartbeatMs);
-  return allowingRests(learnedValidity(rhythm), rhythm);
+  const regular = regularValidity(sent.kind, rhythm);
+  if (regular !== undefined) return regular;
+  if (isState(sent.kind)) return validFor(stateLifetimeMs(sent, before), Infinity);
+
+  // Nothing more is expected after a few readings, because someone may have typed them.
+  const isEstablished = rhythm.count >= PAUSES_UNTIL_ESTABLISHED;
+  const overdueMs = isEstablished ? SILENCE_MS.daily : Infinity;
+  return allowingRests(validFor(FOLLOWED_MS_MAX, overdueMs), rhythm);
 }
 
 /**
- * Returns how long a wireless device's value stays valid while the device keeps sending other data.
- * A limit is needed because the device may simply omit a sensor that has failed. `silenceMs` is the
- * device's limit from `SILENCE_MS`.
+ * Returns the validity of a value that is sent on a timer, which allows for one lost reading.
+ * Returns undefined if its sensor may only be sending changes.
  */
-export function wirelessHoldMs(kind: Kind, silenceMs: Millis = Infinity): Millis {
+export function regularValidity(kind: Kind, rhythm: Rhythm): Validity | undefined {
+  const beatMs = rhythm.beats === BEATS_UNTIL_REGULAR ? detectBeat(rhythm.pausesMs) : undefined;
+  if (beatMs === undefined) return undefined;
+
+  // After an interruption, such as a spell of poor reception, further short ones are likely.
+  const everyMs = Math.max(beatMs, Math.min(rhythm.gapMs, HEARTBEAT_MS));
+  if (isState(kind))
+    return allowingRests(periodicValidity({ kind, everyMs }, HEARTBEAT_MS), rhythm);
+
+  const overdueMs = 2 * everyMs + LATE_MS;
+  return allowingRests(validFor(Math.min(overdueMs, FOLLOWED_MS_MAX), overdueMs), rhythm);
+}
+
+/**
+ * Returns how long a value that is sent on change stays valid while its device shows signs of life.
+ * `kinds` are all that it has reported, and `silenceMs` is its limit from `SILENCE_MS`. A door
+ * sensor that also measures the light, for example, sleeps for as long as its door is unused.
+ */
+export function wirelessHoldMs(kind: Kind, kinds: readonly Kind[], silenceMs = Infinity): Millis {
   if (isState(kind)) return Infinity;
-  return kind === "temperature" ? Math.min(silenceMs, FOLLOWED_MS_MAX) : silenceMs;
+
+  const maySleep = kind !== "temperature" && (kinds.length === 0 || kinds.some(isState));
+  return maySleep ? silenceMs : Math.min(silenceMs, FOLLOWED_MS_MAX);
 }
 
 /**
@@ -165,19 +183,9 @@ function isState(kind: Kind): boolean {
   return isBooleanKind(kind) || kind === "count";
 }
 
-/** Returns the validity of a value after which no further reading is expected. */
-function neverOverdue(validMs: Millis): Validity {
+function validFor(validMs: Millis, overdueMs: Millis): Validity {
   // Other Pis treat a value as stale after about twice `everyMs` (see `freshMs`).
-  return { everyMs: validMs / 2, validMs, overdueMs: Infinity };
-}
-
-/** Returns how often a state is repeated, or undefined if it seems to be sent only on change. */
-function intervalOfState({ everyMs }: SentReading, rhythm: Rhythm): Millis | undefined {
-  // The configured interval may be meant for the device's other values, so we need evidence that
-  // this state is repeated. Continued motion never sets `repeats`, but counts if it has no gaps.
-  const isRepeated = rhythm.repeats === 1 || (rhythm.count > 0 && rhythm.gapMs === 0);
-  if (!isRepeated) return undefined;
-  return everyMs > 0 ? everyMs : detectBeat(rhythm);
+  return { everyMs: validMs / 2, validMs, overdueMs };
 }
 
 /**
@@ -192,31 +200,6 @@ function stateLifetimeMs({ kind, value }: SentReading, before: number | undefine
   // The value is the first one or hasn't changed, so there is no evidence that the next change will
   // be reported. Someone may have sent it by hand.
   return isActive || kind === "motion" ? 2 * HEARTBEAT_MS : LONG_WEEKEND_MS;
-}
-
-/** Estimates the validity of a measurement that has no configured interval from its rhythm. */
-function learnedValidity(rhythm: Rhythm): Validity {
-  const beatMs = detectBeat(rhythm);
-  if (beatMs !== undefined) {
-    // A sender that only reports changes also looks regular while its value is rising or falling.
-    // Until it has repeated a value, treat its longest recent gap as a normal pause.
-    const mayOnlySendChanges = rhythm.repeats === 0 && rhythm.gapMs < REST_MS;
-    const pauseMs = Math.max(beatMs, mayOnlySendChanges ? rhythm.gapMs : 0);
-    return measurementValidity(pauseMs, 2 * pauseMs + LATE_MS);
-  }
-
-  // Without a beat, the sender is new, is a person typing readings, or only reports changes.
-  const longestMs = Math.max(0, ...rhythm.pausesMs.filter((ms) => ms < REST_MS));
-  const isEstablished = rhythm.count >= PAUSES_UNTIL_ESTABLISHED;
-  return measurementValidity(
-    Math.max(HEARTBEAT_MS, 3 * longestMs),
-    isEstablished ? DAY_MS : Infinity,
-  );
-}
-
-function measurementValidity(pauseMs: Millis, overdueMs: Millis): Validity {
-  const validMs = Math.min(pauseMs + LATE_MS, FOLLOWED_MS_MAX);
-  return { everyMs: Math.min(pauseMs, FOLLOWED_MS_MAX), validMs, overdueMs };
 }
 
 /**

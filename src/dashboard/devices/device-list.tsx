@@ -255,6 +255,8 @@ function withoutLowBattery(problems: ProblemList): ProblemList {
 /** Returns a device's status. It only says that the device works if it has no problem at all. */
 function describeStatus(row: DeviceHealth, t: TFunction<"devices">): { tone: Tone; text: string } {
   const { state } = row.device;
+  if (state === "waiting") return { tone: "neutral", text: t("states.waiting") };
+  if (state === "stale") return { tone: "warning", text: t("states.stale") };
   if (state !== "ok") return { tone: "bad", text: t(`states.${state}`) };
   if (!needsAttention(row)) return { tone: "good", text: t("states.ok") };
 

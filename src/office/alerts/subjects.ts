@@ -72,20 +72,14 @@ function hostState(context: FeatureContext, id: string): SubjectState | undefine
 
 function deviceState({ use, replica }: FeatureContext, id: string): SubjectState | undefined {
   const device = officeDevices(replica).get(id);
-  const [document] = device ? deviceDocuments(use(devicesFeature), [device]) : [];
+  const readings = use(roomsFeature).readingsOf(id);
+  const [document] = device ? deviceDocuments(use(devicesFeature), readings, [device]) : [];
   if (document === undefined) return undefined;
 
-  const { room, role, state, battery } = document;
-  // After a restart, a sensor's state is "ok" until its Pi notices that it is still silent. So we
-  // also require evidence, in the form of a battery level or a fresh reading.
-  const isReporting = (type: string) => {
-    if (type === "battery-low") return battery !== undefined;
-    if (role === "actuator") return true;
-
-    const readings = use(roomsFeature).readingsOf(id);
-    return readings.some(({ stale }) => !stale);
-  };
-  const canTell = (type: string) => state === "ok" && isReporting(type);
+  const { room, state, battery } = document;
+  const isReporting = state === "ok" || (state === "stale" && readings.some(({ stale }) => !stale));
+  const canTell = (type: string) =>
+    isReporting && (type !== "battery-low" || battery !== undefined);
   return { subject: deviceSubject(document), room, canTell };
 }
 

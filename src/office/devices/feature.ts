@@ -12,7 +12,7 @@
 import type { Feature } from "#feature/feature";
 import { endedDevices } from "./changes.ts";
 import { officeDevices } from "./devices.ts";
-import { deviceOperations } from "./operations.ts";
+import { hardwareOperations } from "./operations.ts";
 import { checkDeviceChanges } from "./resource-conflicts.ts";
 import * as schemas from "./schemas.ts";
 import { Devices } from "./served-devices.ts";
@@ -23,7 +23,7 @@ export const devicesFeature: Feature<Devices> = {
   tag: "Devices",
   tables: DEVICE_TABLES,
   schemas,
-  operations: deviceOperations,
+  operations: hardwareOperations,
   checkChanges: (changes, { context }) => checkDeviceChanges(changes, context.replica),
   // Removing a device also deletes its password. A change without a value is a deletion.
   impliedChanges: (changes, { context }) =>

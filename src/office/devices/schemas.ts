@@ -42,8 +42,9 @@ export const deviceSchema = v.object({
       "started using automatically.",
   ),
   state: described(
-    word(["ok", "failing", "offline"]),
-    "The state of the device. `offline` means that its Pi is offline.",
+    word(["ok", "waiting", "stale", "failing", "offline"]),
+    "The state of the device. A sensor is `waiting` until its first reading, and `stale` while " +
+      "any of its readings is stale. `offline` means that its Pi is offline.",
   ),
   problem: optionalField(
     v.string(),

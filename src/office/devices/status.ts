@@ -6,6 +6,7 @@
 // fail over. `heardTable` holds the signal and battery level that each Pi receives. A "retired" Pi
 // has been removed from the office.
 
+import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
 import { textsIn } from "#base/language/translate";
 import { diagnosisOfFault, type Fault, fault, isOfType } from "#base/problems/fault";
@@ -37,8 +38,11 @@ import type { DeviceDocument } from "./schemas.ts";
 import type { Devices } from "./served-devices.ts";
 import { isBatteryLow } from "./shared/battery.ts";
 import { unconfirmedChannels } from "./shared/counting.ts";
+import { deviceOfSensor } from "./shared/device-id.ts";
 import { isSignal } from "./shared/signal.ts";
 import { deviceProblemTable, heardTable, passwordTable } from "./tables.ts";
+
+type LatestReading = { readonly sensorKey: string; readonly stale: boolean };
 
 /**
  * Returns the IDs of the devices for which some Pi reports a fault or a low battery. The result is
@@ -49,19 +53,24 @@ const reportedDevices = ofTables([deviceProblemTable, heardTable], (replica) => 
   return new Set([...deviceProblemTable.rows(replica), ...lowBatteries].map(({ key }) => key));
 });
 
-/** Returns the API documents of the `selected` devices, or of all devices by default. */
+/**
+ * Returns the API documents of the `selected` devices, or of all devices by default. `readings`
+ * must include their latest readings, because a sensor only works while these are fresh.
+ */
 export function deviceDocuments(
   devices: Devices,
+  readings: readonly LatestReading[],
   selected = allDevices(devices),
 ): readonly DeviceDocument[] {
   const { replica } = devices.context;
   const states = deviceStates(devices, selected);
+  const byDevice = groupBy(readings, ({ sensorKey }) => deviceOfSensor(sensorKey));
   return states.map(({ device, room, server, failure, shownFault, reception }) => {
     const { id, name, role, pi, config, isAdopted } = device;
     const mayStayOn = mayKeepHeating(failSafeOf(config.platform), device.settings);
     const warning = mayStayOn ? textsIn("en", "devices")("mayKeepHeating") : pinWarning(device);
     const where = describeWiring(device);
-    const health = failure === undefined ? "ok" : "failing";
+    const health = failure === undefined ? judgeReadings(device, byDevice.get(id)) : "failing";
     return {
       id,
       name,
@@ -82,6 +91,13 @@ export function deviceDocuments(
       ...(warning !== undefined && { warning }),
     };
   });
+}
+
+/** Returns the state of a device that has no known fault. */
+function judgeReadings({ role }: Device, readings: readonly LatestReading[] = []) {
+  if (role === "actuator") return "ok";
+  if (readings.length === 0) return "waiting";
+  return readings.some(({ stale }) => stale) ? "stale" : "ok";
 }
 
 /**

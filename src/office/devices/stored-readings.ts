@@ -103,6 +103,7 @@ function validateSample(sensor: string, sample: SampleRecord): StoredSample {
       lateMs,
       changedMs,
       sending: reading.sending,
+      limits: reading.limits,
       sensor,
       kind,
       key,

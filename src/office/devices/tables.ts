@@ -48,6 +48,7 @@ const sending = record({
   sinceGapMs: uint(6, 2 ** 32),
   /** How long the sender may be silent before that is a problem. */
   overdueMs: optional(uint(7)),
+  beats: optional(uint(8, 2 ** 16)),
 });
 
 const reading = record({
@@ -76,6 +77,8 @@ const reading = record({
   heldMs: optional(uint(12)),
   /** For a value from a script or a board, statistics on how often it is sent. */
   sending: optional(nested(13, sending)),
+  /** For a wireless value that is sent regularly, the ages at which it is stale and overdue. */
+  limits: optional(nested(14, record({ validMs: uint(1), overdueMs: uint(2) }))),
 });
 
 /**

@@ -1,29 +1,30 @@
-// The API operations that add, change and remove devices. They belong to the `overview` feature,
-// which combines other features, because saving a device can also add its room.
+// The API operations that read, add, change and remove devices. They belong to the `overview`
+// feature, because a device's state depends on its readings, and saving it can add its room.
 
 import * as v from "valibot";
-import { refusal } from "#base/problems/refusals";
+import { itemGone, refusal } from "#base/problems/refusals";
 import { mappingOf, mergePatch, type Values } from "#base/settings/values";
 import { newId } from "#base/text/readable-id";
-import { described, textParameter } from "#feature/fields";
+import { type Caller, meets } from "#feature/caller";
+import type { FeatureContext } from "#feature/feature";
+import { described, list, textParameter } from "#feature/fields";
 import { type Call, type Operation, operation, Refused } from "#feature/operation";
+import { placeFilter } from "#feature/place-filter";
+import type { Replica } from "#mesh/protocol/replica/replica";
 import { enteredDeviceChanges, RESERVED_DEVICE_IDS } from "../devices/changes.ts";
-import { isDeviceIdTaken, officeDevices } from "../devices/devices.ts";
+import { type Device, isDeviceIdTaken, officeDevices } from "../devices/devices.ts";
 import { devicesFeature } from "../devices/feature.ts";
 import {
-  deviceDetails,
-  deviceVersion,
-  knownDevice,
-  NO_SUCH_DEVICE,
-} from "../devices/operations.ts";
-import {
+  type DeviceDetailsDocument,
   type DeviceSettings,
   deviceBody,
   deviceDetailsSchema,
   devicePatchBody,
+  deviceSchema,
   newDeviceBody,
 } from "../devices/schemas.ts";
 import { DEVICE_ID_PATTERN } from "../devices/shared/device-id.ts";
+import { deviceDocuments } from "../devices/status.ts";
 import { toApiSettings } from "../devices/stored-settings.ts";
 import { deviceTable } from "../devices/tables.ts";
 import { nodesFeature } from "../nodes/feature.ts";
@@ -44,10 +45,30 @@ const params = v.object({
     "The ID of a device.",
   ),
 });
+const NO_SUCH_DEVICE = "There is no device with this ID.";
 const CONFLICT = "Another device already uses this pin, address or relay.";
 const INVALID = "A setting is invalid. See the `errors` field for details.";
 
-export const deviceWriteOperations: readonly Operation[] = [
+export const deviceOperations: readonly Operation[] = [
+  operation({
+    at: "GET /v1/devices",
+    tag,
+    summary: "List sensors and actuators, with their state and their Pi",
+    returns: list(deviceSchema),
+    filters: [placeFilter],
+    run: ({ context: { use } }) =>
+      deviceDocuments(use(devicesFeature), use(roomsFeature).readings()),
+  }),
+  operation({
+    at: "GET /v1/devices/{id}",
+    tag,
+    summary: "Get a device",
+    params: v.object({ id: textParameter("climate") }),
+    returns: deviceDetailsSchema,
+    versionOf: deviceVersion,
+    answers: { 404: NO_SUCH_DEVICE },
+    run: ({ params, caller, context }) => deviceDetails(context, params.id, caller),
+  }),
   operation({
     at: "POST /v1/devices",
     tag,
@@ -145,5 +166,43 @@ async function saveDevice({ caller, context }: Call, id: string, given: Values) 
 
   const changes = enteredDeviceChanges(id, resolved, password as string | null | undefined);
   await caller.change([...(place?.changes ?? []), ...changes]);
-  return deviceDetails(use(devicesFeature), id, caller);
+  return deviceDetails(context, id, caller);
+}
+
+/** Returns the device with this ID. Throws `Refused` with 404 if there is none. */
+function knownDevice(replica: Replica, id: string): Device {
+  const found = officeDevices(replica).get(id);
+  if (found === undefined)
+    throw new Refused(404, itemGone(`${NO_SUCH_DEVICE} See GET /v1/devices.`));
+  return found;
+}
+
+/**
+ * Returns a device's state, and for administrators also its settings. Throws `Refused` with 404 if
+ * the device does not exist.
+ */
+function deviceDetails(
+  { replica, use }: FeatureContext,
+  id: string,
+  caller: Caller,
+): DeviceDetailsDocument {
+  const device = knownDevice(replica, id);
+  const [document] = deviceDocuments(use(devicesFeature), use(roomsFeature).readingsOf(id), [
+    device,
+  ]);
+  if (document === undefined) throw new Refused(404, itemGone(NO_SUCH_DEVICE));
+
+  // An address in the settings is enough to switch a device.
+  return meets(caller, "admin")
+    ? { ...document, settings: toApiSettings(device.settings) }
+    : document;
+}
+
+/**
+ * Returns the data behind a device's ETag, which is its settings but not its state. Only
+ * administrators get an ETag.
+ */
+function deviceVersion({ params, caller, context }: Call<{ id: string }>): unknown {
+  if (!meets(caller, "admin")) return undefined;
+  return officeDevices(context.replica).get(params.id)?.settings;
 }

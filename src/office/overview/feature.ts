@@ -10,7 +10,7 @@ import { liveList } from "#feature/live-list";
 import { roomsFeature } from "../rooms/feature.ts";
 import { roomDocument, roomSchema } from "../rooms/schemas.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
-import { deviceWriteOperations } from "./device-operations.ts";
+import { deviceOperations } from "./device-operations.ts";
 import { nodeWriteOperations } from "./node-operations.ts";
 import { readingOperations } from "./reading-operations.ts";
 import { activityMetrics, roomActivities } from "./room-activity.ts";
@@ -28,7 +28,7 @@ export const overviewFeature: Feature<Overview> = {
     ...readingOperations,
     ...roomDocumentOperations,
     ...targetOperations,
-    ...deviceWriteOperations,
+    ...deviceOperations,
     ...nodeWriteOperations,
   ],
   live: [

@@ -11,7 +11,7 @@ import type { NodeId } from "#base/id";
 import { oncePer } from "#base/once-per";
 import { rulesOf } from "#base/problems/problem-types";
 import { isBooleanKind, isHistoryKind, isRoomKind, KINDS, unitOf } from "#base/readings/kind";
-import { freshMs } from "#base/readings/validity";
+import { freshMs, SILENCE_MS } from "#base/readings/validity";
 import { HLC_DRIFT_MS_MAX } from "#base/time/hlc";
 import { CLOCK_SET_S, HOUR_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { HeldEntry } from "#mesh/protocol/replica/origin-state";
@@ -382,13 +382,16 @@ export function mountingOf(device: Device | undefined) {
  * Returns the age at which a stale reading becomes a problem. Infinity means never, and -Infinity
  * means as soon as it is stale.
  */
-function overdueAgeMs({ kind, sending }: StoredReading, device: Device | undefined): Millis {
+function overdueAgeMs(reading: StoredReading, device: Device | undefined): Millis {
+  const { kind, sending, limits, everyMs, heldMs = 0 } = reading;
   // A value from a script or a board has statistics on how regularly it is sent.
   if (sending) return sending.overdueMs ?? Infinity;
+  if (!isWirelessSensor(device)) return -Infinity;
 
   // After a restart, a leak sensor may sleep for a day. If it is silent for longer, its driver
   // reports the problem.
-  return kind === "leak" && isWirelessSensor(device) ? Infinity : -Infinity;
+  if (kind === "leak") return Infinity;
+  return everyMs === 0 ? -Infinity : (limits?.overdueMs ?? SILENCE_MS.daily) - heldMs;
 }
 
 /** Builds the view of one reading. Until the monotonic time `untilMs`, only its age changes. */

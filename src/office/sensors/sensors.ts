@@ -10,7 +10,7 @@ import type { Reading } from "#base/readings/reading";
 import { err, ok, type Result } from "#base/result";
 import type { Metric, Service, WriteRefusal } from "#base/service";
 import { counter, gauge, samplesBy } from "#base/service";
-import { type Millis, SECOND_MS } from "#base/time/time";
+import { SECOND_MS } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
 import { type Hardware, isOnEmulatedBoard } from "#firmware-bridge/buses/hardware";
 import type { SensorConfig } from "#firmware-bridge/catalogue";
@@ -22,7 +22,6 @@ import { explainWriteFailure } from "#mesh/tables/table";
 import { type Device, isWirelessSensor, officeDevices, reachOf } from "../devices/devices.ts";
 import { OpenDevices } from "../devices/open-devices.ts";
 import type { Devices } from "../devices/served-devices.ts";
-import { deviceOfSensor } from "../devices/shared/device-id.ts";
 import { deviceProblemTable, passwordTable, unreachedTable } from "../devices/tables.ts";
 import { faultOfRecord } from "../nodes/fault-record.ts";
 import { findLeakAge } from "./leak-states.ts";
@@ -107,10 +106,9 @@ export class Sensors implements Service {
     return sensor !== undefined && this.reporting.has(sensor);
   }
 
-  /** Whether the last value of a wireless sensor's channel is still valid at this age. */
-  holds(channel: Pick<Reading, "sensor" | "kind">, ageMs: Millis): boolean {
-    const sensor = this.drivers.opened.get(deviceOfSensor(channel.sensor));
-    return sensor?.holds?.(channel, ageMs) ?? false;
+  /** Returns the sensor with this device ID, or undefined if it isn't open on this Pi. */
+  get(id: string): Sensor | undefined {
+    return this.drivers.opened.get(id);
   }
 
   /**

@@ -43,11 +43,15 @@ export function roomProblems(
   return rooms.flatMap((view) => {
     const { room, readings } = view;
     const subject = { kind: "room", id: room, name: labelOf(view) } as const;
+    const problems: RoomProblem[] = [];
+    // If no device or Pi explains a stale reading, it joins the alert about the paused thermostat.
+    const findCause = (reading: ReadingView) =>
+      causeOf(reading) ??
+      problems.find(({ problem }) => problem.type === "thermostat-paused")?.problem.id;
     const toRoomProblem = (found: Fault, reading?: ReadingView): RoomProblem => ({
-      problem: problemOf(found, { subject, room, cause: reading && causeOf(reading) }),
+      problem: problemOf(found, { subject, room, cause: reading && findCause(reading) }),
       sinceMs: reading?.staleSinceMs ?? changedMs,
     });
-    const problems: RoomProblem[] = [];
 
     const thermometer = readings.find(({ kind }) => kind === "temperature");
     // A thermostat is paused if it is on, but the room's temperature is unknown.

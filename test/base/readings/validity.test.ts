@@ -39,12 +39,12 @@ test("a script with any interval raises no alarm, and is reported when it stops"
   for (const everyMs of [SECOND_MS, 10 * SECOND_MS, 5 * MINUTE_MS, HOUR_MS, DAY_MS]) {
     for (const valueAt of [undefined, changing]) {
       const { alarms, overdueMs, validMs, longestMs } = simulateSender(
-        times(100, everyMs),
+        times(valueAt ? 1_500 : 100, everyMs),
         valueAt,
       );
       assert.deepEqual(alarms, []);
       assert.ok(overdueMs <= 2 * everyMs + 3 * MINUTE_MS, `${everyMs}`);
-      assert.ok(validMs <= everyMs + 130 * SECOND_MS && longestMs <= 3 * HOUR_MS, `${everyMs}`);
+      assert.ok(validMs <= overdueMs && longestMs <= 3 * HOUR_MS, `${everyMs}`);
     }
   }
 });
@@ -59,9 +59,9 @@ test("no further reading is expected after a few manual readings or a single bur
 test("a script that stops every night is only reported the first time, or after five days", () => {
   const day = (nightMs: Millis) => [...times(120, 5 * MINUTE_MS), nightMs];
   const week = [...times(4, 14 * HOUR_MS), 62 * HOUR_MS].flatMap(day);
-  const { alarms, overdueMs, longestMs } = simulateSender([...week, ...week]);
+  const { alarms, overdueMs, validMs } = simulateSender([...week, ...week]);
   assert.deepEqual([alarms, overdueMs], [[14 * HOUR_MS], 5 * DAY_MS]);
-  assert.ok(longestMs < 20 * MINUTE_MS);
+  assert.ok(validMs < 20 * MINUTE_MS);
 
   const repaired = simulateSender([...day(14 * HOUR_MS), ...times(300, 5 * MINUTE_MS)]);
   assert.ok(repaired.overdueMs < 12 * MINUTE_MS, "one outage is forgotten after a day");
@@ -70,7 +70,14 @@ test("a script that stops every night is only reported the first time, or after 
 test("a script that only sends changes is reported after a day of silence", () => {
   const pausesMs = times(60, MINUTE_MS).map((ms, index) => ms * (1 + ((index * 7) % 11) ** 2));
   const { alarms, overdueMs, longestMs } = simulateSender(pausesMs, changing);
-  assert.deepEqual([alarms, overdueMs, longestMs], [[], DAY_MS, 3 * HOUR_MS]);
+  assert.deepEqual([alarms, overdueMs, longestMs], [[], 25 * HOUR_MS, 3 * HOUR_MS]);
+});
+
+test("an hourly repeat doesn't make a run of evenly spaced changes count as regular", () => {
+  const pausesMs = [...times(10, HOUR_MS), ...times(60, MINUTE_MS), HOUR_MS];
+  const warming = (index: number) => 15 + Math.min(60, Math.max(0, index - 10)) / 10;
+  const { alarms, validMs } = simulateSender(pausesMs, warming);
+  assert.deepEqual([alarms, validMs], [[], 3 * HOUR_MS]);
 });
 
 test("motion is only expected again if its sender repeats it", () => {

@@ -199,7 +199,7 @@ test("a sensor reports being offline, removed or without a broker, and then reco
 
   broker.refused.clear();
   broker.retained.clear();
-  assert.equal(await after(1), "sensor-awaited");
+  assert.equal(await after(1), "sensor-silent");
 
   broker.publish("homeassistant/sensor/0x00124b0000000001/temperature/config", "", "retained");
   assert.equal(await after(20), "device-unannounced");

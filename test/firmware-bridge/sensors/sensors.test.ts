@@ -166,7 +166,7 @@ test("when a script stops pushing, its last value becomes stale and a problem is
       [121_000, 0],
     ],
   );
-  assert.match(problem(), problemPattern("sensor-without-values", { silent_s: "2 min" }));
+  assert.match(problem(), problemPattern("sensor-silent", { silent_s: "2 min" }));
 });
 
 test("silence is no problem within the configured interval, or for a motion sensor", async () => {

@@ -1,4 +1,4 @@
-// Tests the table "When a thermometer stops reporting" in docs/heating.md. Wired sensors and
+// Tests the table "When a sensor stops reporting" in docs/wiring.md. Wired sensors and
 // scripts are tested in `stale-values.slow.test.ts`, and the cases that take a whole day in
 // `silent-thermometers.long.test.ts`.
 
@@ -32,15 +32,6 @@ test("a heater stops within a minute when its Wi-Fi thermometer stops answering"
   assert.equal(heater().state, "off");
 });
 
-test("a Bluetooth temperature is used for 15 minutes, even if it was steady before", async (context) => {
-  const { office, send, assertFollowedFor } = await labWithThermometer(context, { mac }, 2);
-  for (let step = 0; step < 20; step++) {
-    await office.run(10 * SECOND_MS);
-    send(thermometer(mac, 17), [-60, -70]);
-  }
-  await assertFollowedFor(15 * MINUTE_MS);
-});
-
 test("restarting a Pi doesn't reset a Bluetooth temperature's age or extend its use", async (context) => {
   const lab = await labWithThermometer(context, { mac }, 2);
   const [, other = assert.fail()] = lab.office.pis;
@@ -58,14 +49,18 @@ test("a temperature from a Bluetooth sensor that only sends changes is used for 
   await assertFollowedFor(3 * HOUR_MS);
 });
 
-test("a Zigbee temperature is used for 3 hours, even if the sensor used to report every 10 s", async (context) => {
-  const { office, zigbee, heater, assertFollowedFor } = await labWithThermometer(context, ZIGBEE);
+test("a regular thermometer that stops is not kept alive by the Pis that take it over", async (context) => {
+  const { office, lab, zigbee, heater } = await labWithThermometer(context, ZIGBEE, 3);
   for (let step = 0; step < 20; step++) {
     await office.run(10 * SECOND_MS);
     zigbee.report({ temperature: 17 });
   }
-  await assertFollowedFor(3 * HOUR_MS);
-  assert.equal(heater().changes.length, 2);
+  await office.run(2 * MINUTE_MS);
+  assert.equal(heater().state, "on");
+
+  await office.run(MINUTE_MS);
+  const { state } = await lab.call<{ state: string }>("GET /v1/devices/air");
+  assert.deepEqual([state, heater().state, heater().changes.length], ["failing", "off", 2]);
 });
 
 test("a heater stops within a minute when its Zigbee thermometer is reported offline", async (context) => {

@@ -4,7 +4,6 @@ import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
 import "#firmware-bridge/mqtt/sensor";
 import type { Problem } from "#base/problems/problem";
-import { SILENCE_MS } from "#base/readings/validity";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { PLATFORM_LIST, type PlatformName } from "#firmware-bridge/sensors/drivers/catalogue";
 import type { Platform } from "#firmware-bridge/sensors/platform";
@@ -78,13 +77,13 @@ export async function walkPlatforms(context: TestContext, steadyMs: Millis): Pro
     bluetooth: {
       settings: { mac: addressOf(1) },
       send: () => send(thermometer(addressOf(1), 21), [-60]),
-      reportedMs: SILENCE_MS.bluetooth.regularly + SOON_MS,
+      reportedMs: SOON_MS + MINUTE_MS,
     },
     mqtt_sensor: {
       settings: { discovery_id: zigbeeId(1) },
-      send: () => zigbee.report({ temperature: degC() }),
+      send: () => zigbee.report({ temperature: 21 }),
       everyMinutes: 55,
-      reportedMs: SILENCE_MS.mqtt.regularly + SOON_MS,
+      reportedMs: 2 * 55 * MINUTE_MS + SOON_MS,
     },
     esphome: inNetwork(2),
     shelly_sensor: inNetwork(3),
@@ -134,7 +133,7 @@ export async function walkPlatforms(context: TestContext, steadyMs: Millis): Pro
   const limitsMs = new Set(all.flatMap(({ reportedMs }) => reportedMs ?? []));
   let stoppedMs = 0;
   for (const limitMs of [...limitsMs].sort((left, right) => left - right)) {
-    // A short walk does not wait three hours for a Zigbee sensor.
+    // A short walk does not wait two hours for a Zigbee sensor.
     if (limitMs > steadyMs) break;
     await office.run(limitMs - stoppedMs);
     stoppedMs = limitMs;

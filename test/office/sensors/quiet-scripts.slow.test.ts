@@ -31,11 +31,11 @@ async function scriptOffice(context: TestContext) {
   return { office, lab, hall, send, problems, passQuietly, isStale };
 }
 
-const SILENT = ["sensor-without-values"];
+const SILENT = ["sensor-silent"];
 
 test("readings entered by hand go stale without raising a problem, even after a restart", async (context) => {
   const { lab, send, passQuietly, isStale } = await scriptOffice(context);
-  for (const minutes of [1, 1, 12]) {
+  for (const minutes of [1, 1, 182]) {
     await send(lab);
     await passQuietly(minutes);
   }
@@ -55,7 +55,7 @@ test("a script that alternates between Pis is only reported when it stops", asyn
   }
 
   await passQuietly(5);
-  assert.equal(await isStale(), true, "one lost reading is no problem, but stops a heater");
+  assert.equal(await isStale(), false, "one lost reading is no problem");
   await office.run(3 * MINUTE_MS);
   assert.deepEqual(await problems(), SILENT);
 });

@@ -111,7 +111,10 @@ export class WirelessPublisher {
   /** Unpublished slow readings, with the time since which they differ from the published value. */
   private readonly waiting = new Map<string, Measured & { differsSinceMs: Millis | undefined }>();
   /** The last value of each channel that this Pi has heard itself, and when the sensor took it. */
-  private readonly heard = new Map<string, { readonly value: number; readonly takenMs: Millis }>();
+  private readonly heard = new Map<
+    string,
+    Pick<Reading, "value" | "limits"> & { takenMs: Millis }
+  >();
   /** The number of the last round. Clearing it makes a round begin within a second. */
   private round: number | undefined;
   private cancelRepeat: (() => void) | undefined;
@@ -172,7 +175,8 @@ export class WirelessPublisher {
     // After a failover, the published reading predates the failover. So the first Pi in line
     // publishes its first reading even if the value is the same.
     const isFirst = !this.heard.has(key) && this.countPisAhead(device, this.offline()) === 0;
-    this.heard.set(key, { value: reading.value, takenMs: measuredMs - (reading.ageMs ?? 0) });
+    const { value, limits, ageMs = 0 } = reading;
+    this.heard.set(key, { value, limits, takenMs: measuredMs - ageMs });
 
     if (isSlowKind(reading.kind)) {
       const sinceMs = this.waiting.get(key)?.differsSinceMs ?? measuredMs;
@@ -309,6 +313,8 @@ export class WirelessPublisher {
     }
 
     const { reading, measuredMs, held, outdatedMs = Infinity } = newest;
+    const sensor = this.sensors.get(device.id);
+    if (held.entry.origin !== this.context.self) sensor?.expect?.(reading, takenAt(newest));
 
     // The value has changed. The wait starts again whenever a newer entry arrives.
     if (waiting?.differsSinceMs !== undefined) {
@@ -337,7 +343,7 @@ export class WirelessPublisher {
     if (!this.hasKnownAge(held) || contradictsLeakState(this.context, reading)) return undefined;
 
     // Only repeat a value that the driver still considers valid.
-    if (!this.sensors.holds(reading, nowMs - takenAt(newest))) return undefined;
+    if (!sensor?.holds?.(reading, nowMs - takenAt(newest))) return undefined;
 
     // Backdate the repeat a little, so that a change that another Pi hears right now counts as
     // newer.
@@ -365,6 +371,7 @@ export class WirelessPublisher {
     const stored = {
       ...storedReading(this.context, { ...reading, room, everyMs, ageMs }, stillMs),
       heldMs: this.timeSinceTakenMs({ reading, measuredMs }) || undefined,
+      limits: (this.heard.get(keyOf(reading)) ?? reading).limits,
     };
     if (isSlowKind(kind)) return stored;
     if (kind === "leak") return { ...stored, changedMs: stampLeakState(this.context, reading) };
