@@ -2,12 +2,12 @@
 // handlers, and passes them to the command line, the node and the demo.
 
 import { closeSync, fstatSync, openSync, readFileSync } from "node:fs";
-import { setDefaultAutoSelectFamilyAttemptTimeout } from "node:net";
 import { homedir, hostname } from "node:os";
 import { builtFile } from "#base/built-file";
 import { EXIT, ExitError } from "#base/exit";
 import { LimitedLog } from "#base/limited-log";
 import type { Log, LogLevel } from "#base/log";
+import { allowDistantServers } from "#base/network/distant-servers";
 import type { Result } from "#base/result";
 import { visibleJson, visibleLines, visibleText } from "#base/text/visible-text";
 import type { Clock } from "#base/time/time";
@@ -60,15 +60,9 @@ const stderr = (text: string) => void process.stderr.write(visibleLines(text, "o
  */
 const hints = hintsFor({ argv: process.argv, cwd: process.cwd(), env: process.env });
 
-/**
- * How long to wait for one of a host's addresses before trying the next. Node.js only allows
- * 250 ms, which is too short for a distant server (https://github.com/nodejs/node/issues/54359).
- */
-const CONNECTION_ATTEMPT_MS = 2_000;
-
 /** Runs the command in `process.argv`, and exits the process. The launcher in `bin` calls this. */
 export async function main(): Promise<void> {
-  setDefaultAutoSelectFamilyAttemptTimeout(CONNECTION_ATTEMPT_MS);
+  allowDistantServers();
 
   process.exitCode = await runCli(process.argv.slice(2), {
     version,

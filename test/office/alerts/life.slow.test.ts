@@ -16,6 +16,7 @@ const LEAK_ID = "room/kitchen/rule/leak:sink";
 const LEAK = "Critical: Kitchen: There is a water leak. This was reported by “sink”.";
 const REMINDER = LEAK.replace("Critical", "Still critical");
 const ALL_CLEAR = "Resolved: Kitchen: The alert “There is a water leak” has cleared.";
+const MISSED = ALL_CLEAR.replace("Resolved", "Earlier critical alert");
 
 /** Reads a list of alerts, and checks that all running Pis have the same. */
 async function readEverywhere(office: MemoryOffice, list: string, type = "rule") {
@@ -105,7 +106,8 @@ test("a critical alert is repeated every four hours, unless it is silenced", asy
   assert.deepEqual(await after(2), [REMINDER]);
 
   pi.measure(0, SINK);
-  assert.deepEqual(await after(3), [ALL_CLEAR]);
+  const times = "It first began on 5 Jan at 08:00 and last ended on 5 Jan at 16:12.";
+  assert.deepEqual(await after(3), [`${ALL_CLEAR} It was raised 2 times. ${times}`]);
 });
 
 test("a short leak is still sent if the sender has just lost power", async (context) => {
@@ -115,7 +117,8 @@ test("a short leak is still sent if the sender has just lost power", async (cont
   await after(0.1);
   nodes[2].pi.measure(0, SINK);
 
-  assert.deepEqual(await after(0.9), [LEAK]);
+  const times = "It began on 5 Jan at 08:00 and ended on 5 Jan at 08:00.";
+  assert.deepEqual(await after(0.9), [`${MISSED} ${times}`]);
   assert.deepEqual(await after(3), [ALL_CLEAR]);
 });
 
@@ -129,7 +132,8 @@ test("a leak that dries while the destination is down is sent afterwards", async
   }
 
   node.sends = [];
-  assert.deepEqual(await after(10), [LEAK, ALL_CLEAR]);
+  const times = "It began on 5 Jan at 08:00 and ended on 5 Jan at 08:10.";
+  assert.deepEqual(await after(10), [`${MISSED} ${times}`, `${ALL_CLEAR} ${times}`]);
 });
 
 test("a leak is sent each time it returns, and deleting its rule is no recovery", async (context) => {
@@ -137,7 +141,8 @@ test("a leak is sent each time it returns, and deleting its rule is no recovery"
   const [{ pi }] = nodes;
   for (const value of [1, 0, 1, 0, 1, 0, 1]) {
     pi.measure(value, SINK);
-    assert.deepEqual(await after(6), [value ? LEAK : ALL_CLEAR]);
+    const withoutTimes = (await after(6)).map((text) => text.replace(/ It began on .*/, ""));
+    assert.deepEqual(withoutTimes, [value ? LEAK : ALL_CLEAR]);
   }
 
   await pi.call("DELETE /v1/rules/leak");

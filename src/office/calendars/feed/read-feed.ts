@@ -5,6 +5,7 @@ import { json } from "node:stream/consumers";
 import { Agent, buildConnector, request as get } from "undici";
 import { loginHeader, reasonOf } from "#base/http-request";
 import { createDispatcher } from "#base/network/dispatcher";
+import { allowDistantServers } from "#base/network/distant-servers";
 import { ProxyFailure } from "#base/network/proxy";
 import { err, ok } from "#base/result";
 import { SECOND_MS } from "#base/time/time";
@@ -88,7 +89,10 @@ function pinnedConnector(): buildConnector.connector {
     });
 }
 
-// The process starts here. `read` uses these constants, because there is only ever one request.
+// The process starts here.
+allowDistantServers();
+
+// `read` uses these constants, because there is only ever one request.
 const signal = AbortSignal.timeout(DOWNLOAD_MS_MAX);
 const httpsDispatcher = createDispatcher({ signal });
 const httpDispatcher = new Agent({ connect: pinnedConnector() });
