@@ -95,8 +95,17 @@ interface Job {
   /** When to poll the source next, on the monotonic clock. */
   nextPollMs: Millis;
   pending?: Pending | undefined;
-  /** The receipts with which to start the record, and the IDs of the records that lack them. */
-  past?: { readonly recordIds: string; readonly receipts: readonly number[] } | undefined;
+  /** What to start the record with, and the IDs of the records that have no receipts. */
+  past?: (News & { readonly recordIds: string }) | undefined;
+}
+
+/** What a job still owes its destination. A change of the destination's filters must not lose it. */
+export interface Handover {
+  readonly key: string;
+  /** Identifies the job regardless of its filters. */
+  readonly address: string;
+  readonly topics: readonly string[];
+  readonly missingReceipts: readonly number[];
 }
 
 interface Destination {
@@ -120,6 +129,7 @@ export class Announcer implements Service {
   constructor(
     private readonly context: IntegrationContext,
     private readonly notifiers: readonly Notifier[],
+    private readonly handovers: readonly Handover[],
   ) {
     this.startedMs = context.clock.monotonicMs();
     const addressed = notifiers.flatMap((notifier) =>
@@ -167,6 +177,26 @@ export class Announcer implements Service {
       .flatMap(({ jobs }) => jobs)
       .flatMap(({ source }) => (source instanceof Reminders ? source.news.listWaiting(sent) : []))
       .some(({ endMs }) => hasReceipts || endMs === undefined);
+  }
+
+  /** Returns what the next announcer needs when the settings change. */
+  handOver(): readonly Handover[] {
+    return this.allDestinations.flatMap((destination) =>
+      destination.jobs.flatMap((job) => {
+        const key = this.keyOf(destination, job);
+        const records = this.context.records.announcements(key);
+        if (!job.past && !records.some(({ receipts }) => receipts)) return [];
+
+        const { topics, receipts } = buildNextRecord(
+          records,
+          job.past ?? { begun: [], ended: [] },
+          0,
+        );
+        const missingReceipts =
+          job.source.listPast?.(topics).filter((one) => !receipts?.includes(one)) ?? [];
+        return { key, address: addressOf(destination, job), topics, missingReceipts };
+      }),
+    );
   }
 
   faults(): readonly Fault[] {
@@ -266,7 +296,7 @@ export class Announcer implements Service {
     if (ownRecord && !currentRecords(announcements).includes(ownRecord))
       records.deleteAnnouncement(key);
 
-    notePast(job, currentRecords(announcements));
+    this.notePast(destination, job, currentRecords(announcements));
     if (nowMs - (destination.knownSinceMs ?? nowMs) < NEW_DESTINATION_MS) return;
 
     const candidates = records.findCapableNodes(destinationId);
@@ -279,7 +309,7 @@ export class Announcer implements Service {
       return;
     }
 
-    if (job.past) this.record(key, job, { begun: [], ended: [], receipts: job.past.receipts });
+    if (job.past) this.record(key, job, job.past);
     const news = job.source.next(readSent(records.announcements(key)), nowMs);
     // There is nothing to send. News without content only updates the record.
     if (news?.content === undefined) {
@@ -311,6 +341,37 @@ export class Announcer implements Service {
       this.handleDelivery(destination, job, pending, delivery);
       if (delivery.outcome === "delivered") this.record(key, job, news);
     });
+  }
+
+  /**
+   * Notes which episodes count as the past while a job has no receipts. They are those that had
+   * ended when the destination was added, or when a Pi with version 0.6.0 last wrote the record.
+   */
+  private notePast(destination: Destination, job: Job, current: readonly RecordOfPi[]): void {
+    const hasReceipts = current.length > 0 && current.every(({ receipts }) => receipts);
+    if (hasReceipts || job.type === "info" || !job.source.listPast) {
+      job.past = undefined;
+      return;
+    }
+
+    const recordIds = current.map(({ id }) => id).join();
+    if (job.past?.recordIds === recordIds) return;
+
+    const former = current.length === 0 ? this.findHandover(destination, job) : undefined;
+    const begun = former?.topics ?? listAnnouncedTopics(current);
+    const receipts = job.source
+      .listPast(begun)
+      .filter((receipt) => !former?.missingReceipts.includes(receipt));
+    job.past = { recordIds, begun, ended: [], receipts };
+  }
+
+  /** Finds a job's predecessor. Another destination may have the same address and other filters. */
+  private findHandover(destination: Destination, job: Job): Handover | undefined {
+    const others = this.allDestinations.filter((other) => other !== destination);
+    const taken = others.map((other) => this.keyOf(other, job));
+    return this.handovers.find(
+      ({ key, address }) => address === addressOf(destination, job) && !taken.includes(key),
+    );
   }
 
   private async deliver(
@@ -375,21 +436,8 @@ export class Announcer implements Service {
   }
 }
 
-/**
- * Notes which episodes count as the past while a job has no receipts. They are those that had ended
- * when the destination was added, or when a Pi with version 0.6.0 last wrote the record.
- */
-function notePast(job: Job, current: readonly RecordOfPi[]): void {
-  const hasReceipts = current.length > 0 && current.every(({ receipts }) => receipts);
-  if (hasReceipts || job.type === "info" || !job.source.listPast) {
-    job.past = undefined;
-    return;
-  }
-
-  const recordIds = current.map(({ id }) => id).join();
-  if (job.past?.recordIds === recordIds) return;
-
-  job.past = { recordIds, receipts: job.source.listPast(listAnnouncedTopics(current)) };
+function addressOf({ notifier, recipient }: Destination, { type }: Job): string {
+  return [notifier.id(), recipient, type].join();
 }
 
 /** Whether the last attempt failed, and a message is still waiting. */

@@ -9,7 +9,7 @@ import type { OfficeSettings } from "#config/office-schema";
 import type { FeatureContext } from "#feature/feature";
 import type { SharedSettings } from "#office/settings/shared-settings";
 import { currentSettings } from "#office/settings/tables";
-import type { Announcer } from "./announcer.ts";
+import type { Announcer, Handover } from "./announcer.ts";
 import type { NodeServices } from "./context.ts";
 import type { Delivery } from "./delivery.ts";
 import { Readiness } from "./readiness.ts";
@@ -25,7 +25,7 @@ const COUNTERS = {
 };
 
 export class IntegrationsService implements Service {
-  private running: (Service & Pick<Announcer, "test" | "states">) | undefined;
+  private running: (Service & Pick<Announcer, "test" | "states" | "handOver">) | undefined;
   private failure: string | undefined;
   /**
    * The replicated records with which the Pis divide the work. Stopping them ends the integrations'
@@ -119,11 +119,12 @@ export class IntegrationsService implements Service {
     if (this.isStopped) return;
 
     try {
+      const handovers = this.running?.handOver() ?? [];
       this.records?.stop();
       await this.running?.stop?.();
       this.running = undefined;
       this.failure = undefined;
-      await this.load(config);
+      await this.load(config, handovers);
     } catch (error) {
       // The most likely cause is a package that isn't installed.
       this.failure = (error as Error).message;
@@ -131,7 +132,7 @@ export class IntegrationsService implements Service {
     }
   }
 
-  private async load(config: OfficeSettings): Promise<void> {
+  private async load(config: OfficeSettings, handovers: readonly Handover[]): Promise<void> {
     const { context, services, readiness } = this;
     const records = new IntegrationRecords(context, context.hash);
     this.records = records;
@@ -142,6 +143,9 @@ export class IntegrationsService implements Service {
     if (!isConfigured) return records.deleteOwn();
 
     const { startIntegrations } = await import("./start.ts");
-    this.running = await startIntegrations({ ...context, config, records, readiness, services });
+    this.running = await startIntegrations(
+      { ...context, config, records, readiness, services },
+      handovers,
+    );
   }
 }

@@ -5,7 +5,7 @@ import { textsIn } from "#base/language/translate";
 import type { Service } from "#base/service";
 import { SECOND_MS } from "#base/time/time";
 import type { OfficeSettings } from "#config/office-schema";
-import { Announcer, idsOf } from "./announcer.ts";
+import { Announcer, type Handover, idsOf } from "./announcer.ts";
 import { Answerer } from "./chat/answerer.ts";
 import { replyTo } from "./chat/reply.ts";
 import type { ChatService } from "./chat/service.ts";
@@ -41,7 +41,8 @@ export const URL_INTEGRATIONS = {
 /** Starts the configured integrations, and returns one service that represents them all. */
 export async function startIntegrations(
   context: IntegrationContext,
-): Promise<Service & Pick<Announcer, "test" | "states">> {
+  handovers: readonly Handover[],
+): Promise<Service & Pick<Announcer, "test" | "states" | "handOver">> {
   const { config, records } = context;
   const chats = await createChats(context);
 
@@ -52,7 +53,7 @@ export async function startIntegrations(
   }
 
   // The announcer sends notifications, and the answerer replies to questions in chats.
-  const announcer = new Announcer(context, notifiers);
+  const announcer = new Announcer(context, notifiers, handovers);
   const answerer = new Answerer(context, (question) => replyTo(question, context));
   const integrations = [...chats, ...(await createUrlIntegrations({ ...context, announcer }))];
 
@@ -82,6 +83,7 @@ export async function startIntegrations(
 
   return {
     test: (index) => announcer.test(index),
+    handOver: () => announcer.handOver(),
     faults: () => [...integrations, announcer].flatMap((service) => service.faults?.() ?? []),
     states: () => [
       ...integrations.map((integration) => describeIntegration(integration, context)),

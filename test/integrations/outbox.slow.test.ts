@@ -113,6 +113,23 @@ test("neither a new destination nor the end of a silence brings up the past", as
   assert.deepEqual(await after(5), []);
 });
 
+test("changing a destination's rooms loses neither a waiting leak nor an all-clear", async (context) => {
+  const { pi, after, report, leakBriefly, disconnect, reconnect } = await startOffice(context, 2);
+  const limitTo = (...rooms: string[]) =>
+    pi.setOffice({ notifications: [{ to: "mattermost", events: ["critical"], rooms }] });
+
+  disconnect();
+  await leakBriefly();
+  await limitTo("kitchen");
+  assert.match(await reconnect(), MISSED);
+
+  await report(true, "a");
+  await after(1);
+  await report(false, "a");
+  await limitTo("kitchen", "room-1");
+  assert.match((await after(3)).join("|"), /^Resolved[^|]*$/);
+});
+
 test("the heartbeat pauses until a leak is delivered or silenced", async (context) => {
   const { pi, after, report, disconnect, reconnect } = await startOffice(context, 2);
   const ping = context.mock.fn(async () => ({ status: 200, body: "OK", headers: {} }));
