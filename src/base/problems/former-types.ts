@@ -68,10 +68,6 @@ export function successorOf(stored: string): string {
 
 /** Returns a stored or received fault as this version would report it. */
 export function currentFault(stored: Fault): Fault {
-  // This fault had no figures. It followed an outage of at least two minutes.
-  if (stored.type === "sensor-awaited")
-    return { type: "sensor-silent", figures: { silent_s: 120 } };
-
   const limit = LIMITS.find((name) => name === stored.type);
   if (limit) return limitFault(limit, stored.figures);
 
@@ -81,7 +77,10 @@ export function currentFault(stored: Fault): Fault {
     return { ...found, figures: { ...stored.figures, ...found.figures } };
   }
 
-  return { ...stored, type: successorOf(stored.type) };
+  const type = successorOf(stored.type);
+  // "sensor-awaited" had no figures. It followed an outage of at least two minutes.
+  if (type === "sensor-silent") return { type, figures: { silent_s: 120, ...stored.figures } };
+  return { ...stored, type };
 }
 
 /** Returns the ID that this version gives to the alert with a stored ID. */
