@@ -117,7 +117,6 @@ const storedImport = v.object({
   toMs: wallMs,
   createdMs: wallMs,
 });
-export type StoredImport = v.InferOutput<typeof storedImport>;
 
 /** The imports of past readings. Writing a row applies an import, and deleting it undoes that. */
 export const importTable = lwwMap({

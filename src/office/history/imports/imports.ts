@@ -50,8 +50,8 @@ export class Imports {
   /** Begins the upload of a file, and returns the upload's ID. */
   startUpload(name: string): string {
     const upload = new ImportUpload(this.context, this.store, name);
-    setNewest(this.uploads, upload.draft.id, upload, UPLOADS_MAX);
-    return upload.draft.id;
+    setNewest(this.uploads, upload.id, upload, UPLOADS_MAX);
+    return upload.id;
   }
 
   /** Ends an upload that has failed, and frees its space for the next attempt. */

@@ -1,6 +1,6 @@
 // Receives the readings of an imported file, which arrive in many requests.
 //
-// Each request is saved in a draft, in pieces that are called blocks. `draft.row` counts the blocks
+// Each request is saved in pieces that are called blocks. `row` counts the blocks
 // and readings so far. They only take effect when `finish` writes that row to `importTable`.
 
 import { toHex } from "#base/bytes/bytes";
@@ -12,17 +12,19 @@ import { SECOND_MS } from "#base/time/time";
 import type { Caller } from "#feature/caller";
 import type { FeatureContext } from "#feature/feature";
 import { Refused } from "#feature/operation";
-import { sha256Of } from "../../access/credentials.ts";
+import { describeWriteFailure } from "#mesh/tables/table";
+import { newId, officeNowMs, sha256Of } from "../../access/credentials.ts";
 import { roomsFeature } from "../../rooms/feature.ts";
 import { findOrAddRoom } from "../../rooms/room-lifecycle.ts";
 import type { ImportResultDocument, UploadedReadings } from "../schemas.ts";
 import { importTable } from "../tables.ts";
 import type { BlockStore } from "./block-store.ts";
-import { ImportDraft } from "./draft.ts";
+import { type PastReadings, packBlocks } from "./blocks.ts";
 import { findImportablePeriod } from "./period.ts";
 
 export class ImportUpload {
-  readonly draft: ImportDraft;
+  readonly id: string;
+  private readonly row = { blocks: 0, readings: 0, fromMs: Infinity, toMs: 0 };
   readonly skipped = { too_old: 0, in_future: 0 };
   /** The rooms that have readings, by key, with the text that named each. */
   private readonly rooms = new Map<string, string>();
@@ -32,9 +34,9 @@ export class ImportUpload {
   constructor(
     private readonly context: FeatureContext,
     private readonly store: BlockStore,
-    name: string,
+    private readonly name: string,
   ) {
-    this.draft = new ImportDraft(context, store, name);
+    this.id = newId(context);
   }
 
   /**
@@ -57,7 +59,7 @@ export class ImportUpload {
     const readings = past.filter(({ atMs }) => atMs >= oldestMs);
 
     const sensor = identifySensor(sent.sensor ?? "", room);
-    this.draft.add([{ room, sensor, kind, intervalMs: sent.interval_s * SECOND_MS, readings }]);
+    this.save({ room, sensor, kind, intervalMs: sent.interval_s * SECOND_MS, readings });
     if (readings.length > 0) this.rooms.set(room, sent.room);
     this.skipped.too_old += past.length - readings.length;
     this.skipped.in_future += all.length - past.length;
@@ -76,10 +78,10 @@ export class ImportUpload {
    * import, or of the earlier one if the same file has already been imported.
    */
   async finish(caller: Caller): Promise<{ outcome: ImportResultDocument["outcome"]; id?: string }> {
-    const { context, draft, store } = this;
+    const { context, id, name, row, store } = this;
     const digest = sha256Of(context, this.hashes.toSorted().join());
-    if (draft.row.readings === 0) return { outcome: "nothing-to-import" };
-    if (store.file.countBlocks(draft.id) !== draft.row.blocks) {
+    if (row.readings === 0) return { outcome: "nothing-to-import" };
+    if (store.file.countBlocks(id) !== row.blocks) {
       throw new Refused(409, refusal("upload-lost"));
     }
 
@@ -92,21 +94,41 @@ export class ImportUpload {
       .filter(({ value }) => value.digest === digest);
     const complete = earlier.find(
       ({ key, value }) =>
-        store.file.countBlocks(key) >= value.blocks && value.readings >= draft.row.readings,
+        store.file.countBlocks(key) >= value.blocks && value.readings >= row.readings,
     );
     if (complete !== undefined) {
-      store.discard(draft.id);
+      store.discard(id);
       return { outcome: "already-imported", id: complete.key };
     }
 
     const rooms = context.use(roomsFeature);
     await caller.change([
       ...[...this.rooms.values()].flatMap((text) => findOrAddRoom(text, rooms).changes),
-      importTable.change(draft.id, { ...draft.row, digest }),
+      importTable.change(id, { ...row, name, digest, createdMs: officeNowMs(context) }),
       // A change without a value deletes the row.
       ...earlier.map(({ key }) => importTable.change(key)),
     ]);
-    return { outcome: "imported", id: draft.id };
+    return { outcome: "imported", id };
+  }
+
+  private save(past: PastReadings): void {
+    const { row } = this;
+    const blocks = packBlocks(this.context.self, past);
+    if (blocks.length === 0) return;
+
+    // The number of blocks so far is also the number of the first new block.
+    const saved = this.store.append(this.id, row.blocks, blocks);
+    if (!saved.ok) {
+      const why = saved.error;
+      throw new Refused(507, why === "full" ? refusal("history-full") : describeWriteFailure(why));
+    }
+
+    row.blocks += blocks.length;
+    row.readings += past.readings.length;
+    for (const { atMs } of past.readings) {
+      row.fromMs = Math.min(row.fromMs, Math.floor(atMs));
+      row.toMs = Math.max(row.toMs, Math.floor(atMs));
+    }
   }
 }
 
