@@ -1,0 +1,51 @@
+import assert from "node:assert/strict";
+import test from "node:test";
+import { parseSeeds } from "../../office/model/search.ts";
+import type { Incident } from "./history.ts";
+import { checkHistories, examine } from "./search.ts";
+
+/** Without these situations, the histories could pass while proving nothing. */
+const SITUATIONS = ["owed", "told current", "told past", "told all-clear"];
+
+/** Each Pi has a leak sensor, so it doesn't matter which of them sends the notifications. */
+const TWO_PIS = {
+  seed: 1,
+  pis: ["pi-1", "pi-2"],
+  wiring: { sink: "pi-1", boiler: "pi-2", hall: "pi-1", fridge: "pi-2" },
+};
+
+const EXAMPLES: Record<string, Incident[]> = {
+  "alerts that end during an hour without Internet are sent afterwards, with their times": [
+    { type: "no Internet", target: "office", fromS: 0, untilS: 3_600 },
+    { type: "alarm", target: "hall", fromS: 60, untilS: 120 },
+    { type: "alarm", target: "fridge", fromS: 300, untilS: 3_000 },
+    { type: "alarm", target: "sink", fromS: 540, untilS: 600 },
+  ],
+  "a leak that ends while its Pi has no Wi-Fi is sent afterwards": [
+    { type: "no Wi-Fi", target: "pi-1", fromS: 10, untilS: 100 },
+    { type: "alarm", target: "sink", fromS: 60, untilS: 80 },
+    { type: "no Wi-Fi", target: "pi-2", fromS: 400, untilS: 490 },
+    { type: "alarm", target: "boiler", fromS: 450, untilS: 470 },
+  ],
+  "a short leak is sent although the Pis restart before the Internet returns": [
+    { type: "no Internet", target: "office", fromS: 0, untilS: 240 },
+    { type: "alarm", target: "sink", fromS: 10, untilS: 25 },
+    { type: "shutdown", target: "pi-1", fromS: 60, untilS: 70 },
+    { type: "shutdown", target: "pi-2", fromS: 120, untilS: 130 },
+  ],
+};
+
+for (const [name, incidents] of Object.entries(EXAMPLES)) {
+  test(name, async () => {
+    const { faults, story } = await examine({ ...TWO_PIS, incidents });
+
+    assert.equal(faults.length, 0, story);
+  });
+}
+
+test("in 36 random histories, every alert reaches its destinations", async (context) => {
+  const tally = await checkHistories(parseSeeds("1-36"));
+
+  context.diagnostic(JSON.stringify(tally));
+  for (const situation of SITUATIONS) assert.ok(tally[situation], `No history had: ${situation}`);
+});
