@@ -1,13 +1,17 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import test from "node:test";
+import test, { type TestContext } from "node:test";
+import type { AlertDocument, ResolvedAlertDocument, SilenceDocument } from "#office/alerts/schemas";
 import type { MeshDocument, NodeDocument } from "#office/nodes/schemas";
+import { HttpSink } from "../integrations/integrations-sinks.ts";
 import { NodeProcess } from "../support/node-process.ts";
 import { RealOffice } from "../support/real-office.ts";
 import { until } from "../support/until.ts";
 
 const STEP_MS_MAX = 120_000;
+/** A warning is sent within five minutes. */
+const MESSAGE_MS_MAX = 300_000;
 /** A built checkout of an older version. */
 const OLD = process.env.WATERCOOLER_OLD ?? "";
 const OLD_PROGRAM = join(OLD, "bin/watercooler.js");
@@ -29,9 +33,7 @@ const OLDER = [
    child.on("exit", (code) => process.exit(code ?? 1));`,
 ];
 
-test("a mesh is upgraded from an older version one node at a time, and can go back", {
-  skip,
-}, async (t) => {
+async function startOlderOffice(t: TestContext) {
   const office = new RealOffice();
   const plans = await office.plan(
     Array.from({ length: SIZE }, (_, index) => ({ name: `pi-${index}` })),
@@ -61,10 +63,17 @@ test("a mesh is upgraded from an older version one node at a time, and can go ba
 
   for (const node of nodes) node.start();
   await until("all nodes with the older version agree", agreed, STEP_MS_MAX);
+  return { nodes, restartWith };
+}
+
+test("a mesh is upgraded from an older version one node at a time, and can go back", {
+  skip,
+}, async (t) => {
+  const { nodes, restartWith } = await startOlderOffice(t);
   const target = "/v1/targets/pi-0/temperature";
   assert.equal(await nodes[0]?.write("PUT", target, { value: 21 }), 200);
 
-  for (const index of plans.keys()) await restartWith(index, []);
+  for (const index of nodes.keys()) await restartWith(index, []);
   for (const node of nodes) {
     const stored = await node.get<{ readonly value: number }>(target);
     assert.equal(stored?.value, 21);
@@ -74,3 +83,109 @@ test("a mesh is upgraded from an older version one node at a time, and can go ba
   await restartWith(0, OLDER);
   assert.equal((await nodes[0]?.get<{ readonly value: number }>(target))?.value, 21);
 });
+
+test("an upgrade keeps past alerts and silences, and doesn't send the past again", {
+  skip,
+}, async (t) => {
+  const webhook = new HttpSink();
+  const url = await webhook.start();
+  t.after(() => webhook.stop());
+
+  const { nodes, restartWith } = await startOlderOffice(t);
+  const first = () => nodes[0] ?? assert.fail("There is no Pi.");
+  const { id: pi } = await first().send<{ id: string }>("GET", "/v1/nodes/self/status");
+  const addDevice = (name: string, settings: object) =>
+    first().send("PUT", `/v1/devices/${name}`, { name, node: pi, room: name, ...settings });
+  const reportLeak = (sensor: string, state: "wet" | "dry") =>
+    first().send("POST", "/v1/readings", { sensor, kind: "leak", value: state === "wet" });
+  const waitForMessage = (message: string) =>
+    until(message, () => listMessages(webhook).includes(message), MESSAGE_MS_MAX);
+
+  // Each device is named after the fate of its alert. The MQTT sensors have no broker, and version
+  // 0.6.0 had a type of alert for that, which has since been merged into another.
+  await first().setOffice({ notifications: { facilities: { to: "webhook", url } } });
+  for (const name of ["past-leak", "lasting-leak", "new-leak"]) {
+    await addDevice(name, { platform: "push" });
+    await reportLeak(name, name === "new-leak" ? "dry" : "wet");
+  }
+  for (const name of ["past-fault", "lasting-fault", "silenced-fault"]) {
+    await addDevice(name, { platform: "mqtt_sensor", discovery_id: name });
+  }
+
+  await waitForMessage("alert past-leak");
+  await reportLeak("past-leak", "dry");
+  await waitForMessage("solved past-leak");
+
+  const alerts = await first().send<AlertDocument[]>("GET", "/v1/alerts");
+  const { id } = alerts.find(({ room }) => room === "silenced-fault") ?? assert.fail("No alert.");
+  await first().send("PUT", `/v1/silences/${encodeURIComponent(id)}`, { for: "4h", note: "Known" });
+  await first().send("DELETE", "/v1/devices/past-fault");
+  await waitForMessage("alert lasting-fault");
+
+  const before = await readAlerts(first());
+  assert.deepEqual(
+    before.past.map(([room]) => room),
+    ["past-fault", "past-leak"],
+  );
+  assert.equal(before.current.length, 3);
+
+  for (const index of nodes.keys()) {
+    await restartWith(index, []);
+
+    for (const node of nodes) {
+      const { past, silences } = await readAlerts(node);
+      assert.deepEqual([past, silences], [before.past, before.silences]);
+    }
+  }
+
+  // The all-clears take 90 seconds, which leaves time for any wrong message to arrive.
+  await reportLeak("new-leak", "wet");
+  await waitForMessage("alert new-leak");
+  await reportLeak("new-leak", "dry");
+  await waitForMessage("solved new-leak");
+  for (const node of nodes) assert.deepEqual((await readAlerts(node)).current, before.current);
+
+  await reportLeak("lasting-leak", "dry");
+  await first().send("DELETE", "/v1/devices/lasting-fault");
+  await waitForMessage("solved lasting-leak");
+  await waitForMessage("solved lasting-fault");
+
+  for (const { body } of webhook.calls) t.diagnostic(String(JSON.parse(body).causes));
+  const announced = ["past-leak", "lasting-leak", "new-leak", "lasting-fault"];
+  const expected = announced.flatMap((name) => [`alert ${name}`, `solved ${name}`]);
+  assert.deepEqual(listMessages(webhook).sort(), expected.sort());
+});
+
+const isTestDevice = (name: string) => /-(leak|fault)$/.test(name);
+
+/** Returns a line such as "solved past-leak" for each alert in each message. */
+function listMessages({ calls }: HttpSink): string[] {
+  const lines = calls.flatMap(({ body }) => {
+    const { type, causes } = JSON.parse(body) as { type: string; causes: string[] };
+    return causes.map((id) => `${type} ${id.split("/")[1]}`);
+  });
+  return lines.filter(isTestDevice);
+}
+
+/** Reads the facts that an upgrade must not change. The IDs and types of alerts may change. */
+async function readAlerts(node: NodeProcess) {
+  const current = await node.send<AlertDocument[]>("GET", "/v1/alerts");
+  const past = await node.send<ResolvedAlertDocument[]>("GET", "/v1/resolved-alerts");
+  const silences = await node.send<SilenceDocument[]>("GET", "/v1/silences");
+  return {
+    current: current
+      .filter(({ room, cause, id }) => isTestDevice(room) && cause === id)
+      .map(({ room, started_at, silenced_until }) => [room, started_at, silenced_until])
+      .sort(),
+    past: past
+      .filter(({ room }) => isTestDevice(room))
+      .map(({ room, severity, started_at, resolved_at }) => [
+        room,
+        severity,
+        started_at,
+        resolved_at,
+      ])
+      .sort(),
+    silences: silences.map(({ until, note }) => [until, note]),
+  };
+}
