@@ -73,6 +73,8 @@ const TRANSIT_MS_MAX = 30 * SECOND_MS;
  * minutes, and must be raised within 3 minutes in total.
  */
 const RISE_WAIT_MS = 30 * SECOND_MS;
+/** A backlog can contain both "wet" and "dry". The leak lasts this long, so that rules notice it. */
+const LATE_LEAK_MS = SECOND_MS;
 /** Values are rounded to remove the floating-point noise from adding an offset. */
 const DECIMALS = 9;
 /** The limits for one device's sensor keys and channels, which use memory on every Pi. */
@@ -113,8 +115,10 @@ interface Channel {
   /** Whether the office was told that the last good value is stale. */
   isStale: boolean;
   cancelExpiry?: () => void;
-  /** Discards the sudden rise that `acceptLater` is holding back. */
-  cancelRise?: () => void;
+  /** Until when a leak that arrived late must stay wet. */
+  wetUntilMs: Millis;
+  /** Discards the reading that `acceptLater` is holding back. */
+  cancelDelayed?: () => void;
   /** The number of consecutive rejected values. */
   refusals: number;
   fault?: Fault | undefined;
@@ -212,7 +216,7 @@ export class FilteredSensor implements Sensor {
     const channel = this.channels.get(keyOf(name));
     channel?.cancelTimer?.();
     channel?.cancelExpiry?.();
-    channel?.cancelRise?.();
+    channel?.cancelDelayed?.();
     this.channels.delete(keyOf(name));
     this.awaited.delete(keyOf(name));
   }
@@ -226,7 +230,7 @@ export class FilteredSensor implements Sensor {
     for (const channel of this.channels.values()) {
       channel.cancelTimer?.();
       channel.cancelExpiry?.();
-      channel.cancelRise?.();
+      channel.cancelDelayed?.();
     }
     this.channels.clear();
     await this.driver.stop();
@@ -285,11 +289,16 @@ export class FilteredSensor implements Sensor {
     const spikeResult = this.checkSpike(channel, nowMs);
     if (spikeResult === "echo") return;
 
-    channel.cancelRise?.();
+    channel.cancelDelayed?.();
+    if (this.isNewLateLeak(received)) channel.wetUntilMs = nowMs + LATE_LEAK_MS;
+    if (value === 0 && nowMs < channel.wetUntilMs) {
+      return this.acceptLater(channel, reading, LATE_LEAK_MS);
+    }
+
     if (spikeResult === "believed") return this.accept(channel, reading, nowMs);
 
     this.refuse(channel, `${kind} spike`, diagnose("value-jumps", { kind }));
-    if (this.mayBeOverheating(channel, corrected)) this.acceptLater(channel, reading);
+    if (this.mayBeOverheating(channel, corrected)) this.acceptLater(channel, reading, RISE_WAIT_MS);
   }
 
   /**
@@ -303,13 +312,13 @@ export class FilteredSensor implements Sensor {
   }
 
   /**
-   * Accepts a reading after `RISE_WAIT_MS`. The spike gate doesn't learn about this, so it
+   * Accepts a reading after `delayMs`. The spike gate doesn't learn about this, so it
    * immediately accepts a return to the earlier temperature.
    */
-  private acceptLater(channel: Channel, reading: Reading): void {
+  private acceptLater(channel: Channel, reading: Reading, delayMs: Millis): void {
     const { clock, timers } = this.deps;
-    const aged = { ...reading, ageMs: (reading.ageMs ?? 0) + RISE_WAIT_MS };
-    channel.cancelRise = timers.set(RISE_WAIT_MS, () => {
+    const aged = { ...reading, ageMs: (reading.ageMs ?? 0) + delayMs };
+    channel.cancelDelayed = timers.set(delayMs, () => {
       this.accept(channel, aged, clock.monotonicMs());
     });
   }
@@ -388,6 +397,12 @@ export class FilteredSensor implements Sensor {
     // whole seconds.
     if (kind === "leak") return value === 0 && behindMs > SECOND_MS;
     return this.deps.guard === undefined && behindMs > TRANSIT_MS_MAX;
+  }
+
+  /** Whether a reading is a "wet" from the past, and not from a log that was already sent. */
+  private isNewLateLeak(reading: Reading): boolean {
+    const { kind, value, ageMs = 0 } = reading;
+    return kind === "leak" && value !== 0 && ageMs > 0 && ageMs < this.findCurrentAge(reading);
   }
 
   /** Dates a leak state no earlier than the one that it replaces. */
@@ -559,6 +574,7 @@ export class FilteredSensor implements Sensor {
       last: reading,
       heardMs: 0,
       measuredMs: 0,
+      wetUntilMs: -Infinity,
       validity: periodicValidity(reading, heartbeatOf(this.filtersOf(kind))),
       spikeGate: createSpikeGate(kind, this.deps.guard ?? "program"),
       isStuck: createStuckDetector(kind),

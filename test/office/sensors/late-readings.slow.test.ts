@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import "#firmware-bridge/mqtt/topic-sensor";
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { resolvedEpisodes } from "#office/alerts/history/episodes";
 import { bluetoothOffice } from "../devices/wireless/bluetooth-office.ts";
 
 async function startOffice(context: TestContext, settings: object = { platform: "push" }) {
@@ -79,4 +80,20 @@ test("a refusal says that the time has no zone, and nothing is imported", async 
     /has no zone/,
   );
   assert.deepEqual(await first.call("GET /v1/imports"), []);
+});
+
+test("a leak that has dried within a backlog raises one alert", async (context) => {
+  const { office, first, second, hasAlarm, nowMs } = await startOffice(context);
+  const backlog = [
+    { sensor: "floor", leak: true, at: nowMs - HOUR_MS },
+    { sensor: "floor", leak: false, at: nowMs - 10 * MINUTE_MS },
+  ];
+
+  for (const upload of ["first", "repeated"]) {
+    await office.wait(first.call("POST /v1/readings", backlog));
+    await office.run(MINUTE_MS);
+
+    assert.equal(await hasAlarm(), false, upload);
+    assert.equal(resolvedEpisodes(second.context.replica).length, 1, upload);
+  }
 });
