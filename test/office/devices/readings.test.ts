@@ -70,13 +70,13 @@ test("a request that would exceed a limit is refused entirely, and the device re
   assert.equal((await readings()).length, 64);
 });
 
-test("a value that is pushed twice and then never again becomes stale without a problem", async (context) => {
+test("a value that is pushed twice and then not again counts as steady", async (context) => {
   const { office, push, readings, problem } = await lab(context);
   await push({ value: 18 });
   await push({ value: 18 });
   await office.run(7 * MINUTE_MS);
   const [reading] = await readings();
-  assert.ok(reading?.stale && reading.age_s >= 420, JSON.stringify(reading));
+  assert.ok(reading?.stale === false && reading.age_s >= 420, JSON.stringify(reading));
   assert.equal(await problem(), undefined);
 });
 
