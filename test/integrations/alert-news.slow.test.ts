@@ -90,7 +90,7 @@ function destination(to: Partial<Notifier> = {}, language = "en") {
     const begun = problems
       .filter((alert) => !isAmong(office.problems, alert))
       .map((alert) => {
-        const row = { value: { id: alert.id, startMs: nowMs } } as EpisodeRow;
+        const row = { value: { id: alert.id, startMs: nowMs }, heardMs: nowMs } as EpisodeRow;
         return { alert, startMs: nowMs, rows: [row] };
       });
     const earlier = episodes.map((episode) =>

@@ -26,12 +26,13 @@ import { groupIncidents, type Incident, QUIET_MS_MIN } from "./incidents.ts";
  * alert arrives within five minutes.
  */
 const GATHER_MS = 75 * SECOND_MS;
-/** An alert that no Pi has had room to record is sent without an episode after this long. */
+/** An alert gets its episode within this time. If no Pi has room for one, it is sent anyway. */
 const UNRECORDED_MS = 30 * SECOND_MS;
 
 export class AlertNews implements NewsSource {
   /** Confirms that an alert stays away, since a Pi that takes over may not have found it yet. */
   private readonly absences = new Conditions();
+  private readonly unrecorded = new Conditions();
   private readonly text: AlertText;
 
   constructor(
@@ -50,7 +51,7 @@ export class AlertNews implements NewsSource {
     const allClear = this.findAllClear(outbox, sent, nowMs);
     const news =
       this.skipSilenced(outbox, sent) ??
-      this.findFiring(outbox, sent) ??
+      this.findFiring(outbox, sent, nowMs) ??
       this.findMissed(outbox, sent) ??
       allClear;
     return news && { ...news, needed: listReceipts([...outbox.values()].flat()) };
@@ -135,7 +136,7 @@ export class AlertNews implements NewsSource {
   }
 
   /** Returns the news about the alerts that are firing, and have lasted long enough. */
-  private findFiring(outbox: Outbox, sent: Sent): News | undefined {
+  private findFiring(outbox: Outbox, sent: Sent, nowMs: Millis): News | undefined {
     const candidates = this.listSendable().flatMap((alert) => {
       const episodes = outbox.get(alert.id) ?? [];
       if (this.isKnown(alert.id, episodes, sent)) return [];
@@ -145,9 +146,10 @@ export class AlertNews implements NewsSource {
       const isNewTopic = !sent.topics.includes(alert.id) && fits(sent.topics, alert.id);
       if (!isNewTopic && (!open || wasSent(open, sent))) return [];
 
-      const startMs = Date.parse(alert.started_at);
-      const incident = this.findIncident(open ? episodes : [{ alert, startMs, rows: [] }]);
-      if (!incident || (!open && Math.abs(this.wallMs() - startMs) < UNRECORDED_MS)) return [];
+      const incident = open
+        ? this.timeRecorded(episodes, open, nowMs)
+        : this.timeUnrecorded(alert, nowMs);
+      if (incident === undefined) return [];
 
       const periods = selectUnsent(episodes, sent).filter((episode) => episode !== open);
       return { id: alert.id, alert, periods, waitMs: incident.remainingMs };
@@ -156,6 +158,21 @@ export class AlertNews implements NewsSource {
     const due = gatherDue(candidates);
     const heading = this.severity === "critical" ? "critical" : "alert";
     return buildNews("begun", due, outbox, () => this.text.firing(due, heading));
+  }
+
+  /** A clock that jumps, as after a power cut, can't make an episode much older than its row. */
+  private timeRecorded(episodes: readonly Episode[], open: Episode, nowMs: Millis) {
+    this.unrecorded.end(open.alert.id);
+
+    const rowAgeMs = nowMs - Math.min(...open.rows.map(({ heardMs }) => heardMs));
+    const lastedMs = Math.min(Math.abs(this.wallMs() - open.startMs), rowAgeMs + UNRECORDED_MS);
+    return groupIncidents(episodes, open.startMs + lastedMs).at(-1);
+  }
+
+  private timeUnrecorded(alert: Problem, nowMs: Millis): Incident | undefined {
+    const startMs = this.unrecorded.update([alert.id], nowMs).get(alert.id) ?? nowMs;
+    if (nowMs - startMs < UNRECORDED_MS) return undefined;
+    return groupIncidents([{ alert, startMs, rows: [] }], nowMs).at(-1);
   }
 
   /** Returns one summary of the alerts of rules that ended before they could be sent. */

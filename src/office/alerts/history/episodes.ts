@@ -27,6 +27,8 @@ export interface EpisodeRow {
   readonly origin: NodeId;
   readonly key: number;
   readonly value: EpisodeRecord;
+  /** When the row arrived, on this Pi's monotonic clock. */
+  readonly heardMs: Millis;
 }
 
 /** An episode as it is shown. Its times are Unix milliseconds. */
