@@ -33,6 +33,12 @@ const EXAMPLES: Record<string, Incident[]> = {
     { type: "shutdown", target: "pi-1", fromS: 60, untilS: 70 },
     { type: "shutdown", target: "pi-2", fromS: 120, untilS: 130 },
   ],
+  "a Pi that restarts alone after a power cut knows that a leak has ended": [
+    { type: "no Internet", target: "office", fromS: 0, untilS: 50 },
+    { type: "alarm", target: "sink", fromS: 10, untilS: 50 },
+    { type: "power cut", target: "pi-2", fromS: 60, untilS: 100 },
+    { type: "partition", target: "pi-2", fromS: 90, untilS: 200 },
+  ],
 };
 
 for (const [name, incidents] of Object.entries(EXAMPLES)) {

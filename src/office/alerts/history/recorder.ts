@@ -64,9 +64,9 @@ export class AlertRecorder {
   }
 
   /**
-   * Saves this Pi's data to disk whenever a critical alert starts. A leak can cut the power to all
-   * Pis. The first Pi to restart must still know the alert, or it would announce that the leak is
-   * over. The warning of a rule is only saved at once by the Pi that records it.
+   * Saves this Pi's data to disk whenever a critical alert starts or ends. A leak can cut the power
+   * to all Pis, and the first Pi to restart must know whether the leak is over, or it would announce
+   * the opposite. The warning of a rule is only saved at once by the Pi that records it.
    */
   start(): void {
     const { mesh, clock, self } = this.context;
@@ -80,8 +80,7 @@ export class AlertRecorder {
         const seen = this.seenAlerts.get(episode.id);
         if (seen) seen.wasRecorded = true;
 
-        const isCriticalStart = episode.severity === "critical" && episode.endMs === undefined;
-        if (!isCriticalStart && entry.origin !== self) continue;
+        if (episode.severity !== "critical" && entry.origin !== self) continue;
 
         // A loose contact must not wear out every SD card in the office.
         const change = `${episode.endMs === undefined ? "start" : "end"} ${episode.id}`;
