@@ -122,7 +122,13 @@ test("the dashboard, alerts and report stay accurate through an eventful week", 
       await time.pass(0.2);
     }
     await time.pass(ALERT_MINUTES);
-    await nora.reads(hall, "", "4 of 4 Pis online", "thermometer is stuck on one reading", "1 person in");
+    await nora.reads(
+      hall,
+      "",
+      "4 of 4 Pis online",
+      "thermometer is stuck on one reading",
+      "1 person in",
+    );
 
     // The router is back, and with it the time server.
     for (const pi of building.pis) {
