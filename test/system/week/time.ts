@@ -87,6 +87,11 @@ export class WeekTime {
     await this.leap(untilMs, () => 50 * SECOND_MS);
   }
 
+  /** Lets minutes pass without leaps, which would stretch each attempt of a failover to a minute. */
+  passSlowly(minutes: number): Promise<void> {
+    return this.run(this.nowMs + minutes * MINUTE_MS, SECOND_MS);
+  }
+
   /** Skips hours in which no Pi or cable fails. New alerts wait for the next `pass`. */
   skipTo(moment: Moment): Promise<void> {
     return this.leap(msOf(moment), this.leapMs);

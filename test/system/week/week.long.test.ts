@@ -175,7 +175,7 @@ test("the dashboard, alerts and report stay accurate through an eventful week", 
     async () => {
       await time.skipTo("Thu 10:00");
       for (const pi of [kitchen, meeting]) pi.network = "annex";
-      await time.pass(ALERT_MINUTES);
+      await time.passSlowly(ALERT_MINUTES);
 
       // Both sides can still reach the alert channel, and each believes that the other side is
       // offline.
