@@ -32,8 +32,12 @@ test("all routes understand places and periods in the same way", async (context)
   await pi.call("PATCH /v1/rooms/store", { floor: "2", building: "Porto" });
   await pi.call("POST /v1/rooms", { name: "Attic", floor: "2", building: "Boston" });
   await pi.call("POST /v1/rules", { room: "lab", kind: "co2", above: 1_200, say: "Air the room." });
-  const at = instant(pi.context.clock.wallMs() - 600_000);
-  await pi.call("POST /v1/readings", { sensor: "desk", kind: "temperature", value: 20, at });
+
+  const start = instant(pi.context.clock.wallMs() - 600_000);
+  const past = { room: "lab", kind: "co2", interval_s: 60, start, offsets_s: [0], values: [500] };
+  const upload = await pi.call<{ id: string }>("POST /v1/import-uploads", { name: "lab.csv" });
+  await pi.office.wait(pi.call(`POST /v1/import-uploads/${upload.id}/readings`, past));
+  await pi.office.wait(pi.call(`POST /v1/import-uploads/${upload.id}/finish`));
   await pi.office.run(120_000);
 
   const get = <T>(pattern: string, query = "") => {
