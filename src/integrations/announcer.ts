@@ -57,6 +57,8 @@ const FRESH_MS = LASTING_MS - 30 * SECOND_MS;
  * message.
  */
 const NEW_DESTINATION_MS = 3 * SECOND_MS;
+/** A destination that hangs delays new settings, and so all other messages, by at most this long. */
+const HANDOVER_MS_MAX = 2 * SECOND_MS;
 const TEST_TEXT = "This is a test message from Watercooler. Your notifications will arrive here.";
 
 type JobType = Notifier["events"][number];
@@ -95,6 +97,8 @@ interface Job {
   /** When to poll the source next, on the monotonic clock. */
   nextPollMs: Millis;
   pending?: Pending | undefined;
+  /** Resolves once the latest attempt to send has succeeded, failed or timed out. */
+  attempt?: Promise<void>;
   /** What to start the record with, and the IDs of the records that have no receipts. */
   past?: (News & { readonly recordIds: string }) | undefined;
 }
@@ -179,8 +183,17 @@ export class Announcer implements Service {
       .some(({ endMs }) => hasReceipts || endMs === undefined);
   }
 
-  /** Returns what the next announcer needs when the settings change. */
-  handOver(): readonly Handover[] {
+  /**
+   * Returns what the next announcer needs when the settings change. It first waits for the messages
+   * that are on their way, which would otherwise be sent again.
+   */
+  async handOver(): Promise<readonly Handover[]> {
+    const attempts = this.allDestinations.flatMap(({ jobs }) => jobs.map((job) => job.attempt));
+    await new Promise<void>((resolve) => {
+      const cancel = this.context.timers.set(HANDOVER_MS_MAX, resolve);
+      void Promise.all(attempts).then(cancel).then(resolve);
+    });
+
     return this.allDestinations.flatMap((destination) =>
       destination.jobs.flatMap((job) => {
         const key = this.keyOf(destination, job);
@@ -337,7 +350,7 @@ export class Announcer implements Service {
 
     sentMs.push(nowMs);
     pending.state = "sending";
-    void this.deliver(destination, news.content, pending).then((delivery) => {
+    job.attempt = this.deliver(destination, news.content, pending).then((delivery) => {
       this.handleDelivery(destination, job, pending, delivery);
       if (delivery.outcome === "delivered") this.record(key, job, news);
     });

@@ -119,8 +119,8 @@ export class IntegrationsService implements Service {
     if (this.isStopped) return;
 
     try {
-      const handovers = this.running?.handOver() ?? [];
       this.records?.stop();
+      const handovers = (await this.running?.handOver()) ?? [];
       await this.running?.stop?.();
       this.running = undefined;
       this.failure = undefined;
