@@ -290,7 +290,7 @@ export class FilteredSensor implements Sensor {
     if (spikeResult === "echo") return;
 
     channel.cancelDelayed?.();
-    if (this.isNewLateLeak(received)) channel.wetUntilMs = nowMs + LATE_LEAK_MS;
+    if (this.mayBeLateLeak(received)) channel.wetUntilMs = nowMs + LATE_LEAK_MS;
     if (value === 0 && nowMs < channel.wetUntilMs) {
       return this.acceptLater(channel, reading, LATE_LEAK_MS);
     }
@@ -399,10 +399,14 @@ export class FilteredSensor implements Sensor {
     return this.deps.guard === undefined && behindMs > TRANSIT_MS_MAX;
   }
 
-  /** Whether a reading is a "wet" from the past, and not from a log that was already sent. */
-  private isNewLateLeak(reading: Reading): boolean {
+  /** Whether a reading is a "wet" that may be late, and isn't from a log that was already sent. */
+  private mayBeLateLeak(reading: Reading): boolean {
     const { kind, value, ageMs = 0 } = reading;
-    return kind === "leak" && value !== 0 && ageMs > 0 && ageMs < this.findCurrentAge(reading);
+    if (kind !== "leak" || value === 0) return false;
+    if (ageMs > 0) return ageMs < this.findCurrentAge(reading);
+
+    // A message without a time may also have waited, for example while the Wi-Fi was down.
+    return this.deps.isProgram === true || this.deps.guard === "wireless";
   }
 
   /** Dates a leak state no earlier than the one that it replaces. */

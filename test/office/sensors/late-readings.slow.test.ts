@@ -97,3 +97,16 @@ test("a leak that has dried within a backlog raises one alert", async (context) 
     assert.equal(resolvedEpisodes(second.context.replica).length, 1, upload);
   }
 });
+
+test("a leak raises an alert if its wet and dry readings arrive together without times", async (context) => {
+  const { office, first, second, hasAlarm } = await startOffice(context);
+  const batch = [true, false].map((leak) => ({ sensor: "floor", leak }));
+
+  for (const leaks of [1, 2]) {
+    await office.wait(first.call("POST /v1/readings", batch));
+    await office.run(MINUTE_MS);
+
+    assert.equal(await hasAlarm(), false);
+    assert.equal(resolvedEpisodes(second.context.replica).length, leaks);
+  }
+});
