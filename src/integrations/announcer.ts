@@ -103,7 +103,7 @@ interface Job {
   past?: (News & { readonly recordIds: string }) | undefined;
 }
 
-/** What a job still owes its destination. A change of the destination's filters must not lose it. */
+/** What a job still owes its destination. A change of its address or filters must not lose it. */
 export interface Handover {
   readonly key: string;
   /** Identifies the job regardless of its filters. */
@@ -370,21 +370,21 @@ export class Announcer implements Service {
     const recordIds = current.map(({ id }) => id).join();
     if (job.past?.recordIds === recordIds) return;
 
-    const former = current.length === 0 ? this.findHandover(destination, job) : undefined;
+    const handovers = current.length === 0 ? this.listHandovers(destination, job) : [];
+    const former = handovers.find(({ address }) => address === addressOf(destination, job));
     const begun = former?.topics ?? listAnnouncedTopics(current);
-    const receipts = job.source
-      .listPast(begun)
-      .filter((receipt) => !former?.missingReceipts.includes(receipt));
+
+    // A new address gets what was waiting for the address that it replaces.
+    const missing = (former ? [former] : handovers).flatMap((one) => one.missingReceipts);
+    const receipts = job.source.listPast(begun).filter((receipt) => !missing.includes(receipt));
     job.past = { recordIds, begun, ended: [], receipts };
   }
 
-  /** Finds a job's predecessor. Another destination may have the same address and other filters. */
-  private findHandover(destination: Destination, job: Job): Handover | undefined {
+  /** Returns a job's possible predecessors, which are the jobs that no other destination continues. */
+  private listHandovers(destination: Destination, job: Job): readonly Handover[] {
     const others = this.allDestinations.filter((other) => other !== destination);
     const taken = others.map((other) => this.keyOf(other, job));
-    return this.handovers.find(
-      ({ key, address }) => address === addressOf(destination, job) && !taken.includes(key),
-    );
+    return this.handovers.filter(({ key }) => !taken.includes(key));
   }
 
   private async deliver(

@@ -159,3 +159,15 @@ test("the heartbeat pauses until a leak is delivered or silenced", async (contex
   await reconnect(11);
   assert.equal(await isBeating(), true);
 });
+
+test("a leak that waited for a deleted channel is sent to its new address", async (context) => {
+  const { pi, after, leakBriefly, disconnect, reconnect } = await startOffice(context, 2);
+  disconnect("refused");
+  await leakBriefly();
+  await after(1);
+
+  await pi.setOffice({
+    notifications: [{ to: "mattermost", channel: "new", events: ["critical"] }],
+  });
+  assert.match(await reconnect(), MISSED);
+});
