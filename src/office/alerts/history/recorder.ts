@@ -96,7 +96,11 @@ export class AlertRecorder {
   note(alerts: readonly Problem[]): void {
     const nowMs = this.context.clock.monotonicMs();
     for (const alert of alerts) {
-      const known = this.seenAlerts.get(alert.id);
+      // A Pi that was frozen doesn't know what happened meanwhile, so it times a problem afresh.
+      const seen = this.seenAlerts.get(alert.id);
+      const isOutdated = seen && !isOfType(alert, "rule") && nowMs - seen.seenMs > MINUTE_MS;
+      const known = isOutdated ? undefined : seen;
+
       const startMs = known?.startMs ?? this.wallMs();
       const foundMs = known?.foundMs ?? nowMs;
       const wasRecorded = known?.wasRecorded || openEpisodes(this.context.replica).has(alert.id);
