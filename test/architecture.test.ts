@@ -81,6 +81,7 @@ const IMPURE_FILES = [
   "src/base/optional-file.ts",
   "src/base/network/authorities.ts",
   "src/base/network/dispatcher.ts",
+  "src/base/network/distant-servers.ts",
   "src/base/network/first-bytes.ts",
   "src/base/network/http-server.ts",
   "src/base/network/listen.ts",
