@@ -60,13 +60,18 @@ const IDLE_FEATURES: readonly Feature[] = [
   updatesFeature,
 ];
 
-for (const feature of IDLE_FEATURES) {
+/** Returns a function that undoes this, because other test files share the process. */
+function keepIdle(feature: Feature): () => void {
   const { create } = feature;
   feature.create = (context) => create({ ...context, run: (service) => service });
+
+  return () => {
+    feature.create = create;
+  };
 }
 
 export async function playHistory(history: History): Promise<Observations> {
-  const cleanUps: (() => unknown)[] = [];
+  const cleanUps: (() => unknown)[] = IDLE_FEATURES.map(keepIdle);
   const office = new MemoryOffice(
     { after: (cleanUp) => cleanUps.push(cleanUp) },
     { seed: history.seed, features: [...OFFICE_FEATURES, integrationsFeature] },
