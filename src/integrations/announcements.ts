@@ -42,7 +42,7 @@ export interface News {
   readonly content?: () => Content | Promise<Content>;
 }
 
-/** What a destination has been told. A receipt is the hash of a recorded episode of an alert. */
+/** The topics and episodes that were sent to a destination. A receipt is an episode's hash. */
 export interface Sent {
   readonly topics: readonly string[];
   readonly receipts: ReadonlySet<number>;

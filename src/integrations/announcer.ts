@@ -99,11 +99,11 @@ interface Job {
   pending?: Pending | undefined;
   /** Resolves once the latest attempt to send has succeeded, failed or timed out. */
   attempt?: Promise<void>;
-  /** What to start the record with, and the IDs of the records that have no receipts. */
+  /** The initial content of the record, and the IDs of the records that have no receipts. */
   past?: (News & { readonly recordIds: string }) | undefined;
 }
 
-/** What a job still owes its destination. A change of its address or filters must not lose it. */
+/** A job's unsent messages, which must survive a change of its destination's address or filters. */
 export interface Handover {
   readonly key: string;
   /** Identifies the job regardless of its filters. */

@@ -13,7 +13,7 @@ import type { SensorFiles } from "#firmware-bridge/buses/sysfs/port";
 import type { EmulatedChip } from "#firmware-bridge/emulated/i2c-bus";
 
 /**
- * What can happen to an operation. After "restart", a chip has lost its settings, and a port
+ * The faults of an operation. After "restart", a chip has lost its settings, and a port
  * has to be opened again.
  */
 export type Mishap = "error" | "garbled" | "missed" | "restart";

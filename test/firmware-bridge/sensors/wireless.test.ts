@@ -1,4 +1,4 @@
-// What Bluetooth, MQTT and Wi-Fi sensors have in common: readings, silence and the rate limit.
+// Tests the shared parts of Bluetooth, MQTT and Wi-Fi sensors: readings, silence and the rate limit.
 
 import assert from "node:assert/strict";
 import test from "node:test";

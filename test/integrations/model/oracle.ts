@@ -42,7 +42,7 @@ export interface Observations {
   readonly addedS: Record<Destination, number>;
 }
 
-/** What one message says about one sensor. */
+/** One message's statement about one sensor. */
 interface Claim {
   readonly atS: number;
   readonly sender: string;

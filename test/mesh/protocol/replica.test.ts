@@ -1,4 +1,4 @@
-// What a replica tells the store and the overlay about its changes, and how a node starts again.
+// Tests how a replica reports its changes to the store and the overlay, and how a node restarts.
 import assert from "node:assert/strict";
 import test from "node:test";
 import { utf8 } from "#base/bytes/bytes";
