@@ -24,13 +24,13 @@ const SATURDAY = 5;
 export class Conditions {
   private readonly seen = new Map<string, { sinceMs: Millis; lastMs: Millis }>();
 
-  /** Records the conditions that are true now, and returns the time at which each became true. */
-  update(keys: readonly string[], nowMs: Millis): ReadonlyMap<string, Millis> {
+  /** Records that a condition is true now, and returns the time at which it became true. */
+  update(condition: string, nowMs: Millis): Millis {
     for (const [key, { lastMs }] of this.seen) if (nowMs - lastMs > MINUTE_MS) this.end(key);
 
-    const since = new Map(keys.map((key) => [key, this.seen.get(key)?.sinceMs ?? nowMs]));
-    for (const [key, sinceMs] of since) this.seen.set(key, { sinceMs, lastMs: nowMs });
-    return since;
+    const sinceMs = this.seen.get(condition)?.sinceMs ?? nowMs;
+    this.seen.set(condition, { sinceMs, lastMs: nowMs });
+    return sinceMs;
   }
 
   end(key: string): void {
@@ -80,7 +80,7 @@ export function reportNews(context: IntegrationContext): NewsSource {
 
     // Wait until the report has been due for a few minutes (`LASTING_MS`), because after a power
     // cut, the other Pis and the correct time arrive late.
-    const dueSinceMs = due.update([monday], nowMs).get(monday) ?? nowMs;
+    const dueSinceMs = due.update(monday, nowMs);
     if (nowMs - dueSinceMs < LASTING_MS) return undefined;
     return { begun: [monday], ended: [], content };
   };

@@ -170,7 +170,7 @@ export class AlertNews implements NewsSource {
   }
 
   private timeUnrecorded(alert: Problem, nowMs: Millis): Incident | undefined {
-    const startMs = this.unrecorded.update([alert.id], nowMs).get(alert.id) ?? nowMs;
+    const startMs = this.unrecorded.update(alert.id, nowMs);
     if (nowMs - startMs < UNRECORDED_MS) return undefined;
     return groupIncidents([{ alert, startMs, rows: [] }], nowMs).at(-1);
   }
@@ -211,7 +211,7 @@ export class AlertNews implements NewsSource {
       const alert = { id, type, subject, room, text, figures, isRemoved };
 
       const incident = this.findIncident(episodes);
-      const goneMs = nowMs - (this.absences.update([id], nowMs).get(id) ?? nowMs);
+      const goneMs = nowMs - this.absences.update(id, nowMs);
       const quietMs = incident && !isRemoved ? incident.quietMs : 0;
       const endedMs = Math.abs(this.wallMs() - (incident?.endMs ?? 0));
       const waitMs = Math.max(QUIET_MS_MIN - goneMs, quietMs - endedMs);
