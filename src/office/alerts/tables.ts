@@ -2,7 +2,7 @@
 // which an alert was firing.
 
 import * as v from "valibot";
-import { nested, oneOf, optional, record, text, uint } from "#base/bytes/tlv";
+import { mapped, nested, oneOf, optional, record, text, uint } from "#base/bytes/tlv";
 import type { NodeId } from "#base/id";
 import { currentAlertId } from "#base/problems/former-types";
 import { SEVERITIES } from "#base/problems/order";
@@ -23,11 +23,7 @@ const FIGURES_MAX = 8;
 export const ID_BYTES_MAX = 500;
 export const NAME_BYTES_MAX = 300;
 
-const storedId = text(1, ID_BYTES_MAX);
-const alertId: typeof storedId = {
-  ...storedId,
-  get: (reader) => currentAlertId(storedId.get(reader)),
-};
+const alertId = mapped(text(1, ID_BYTES_MAX), (id: string) => id, currentAlertId);
 
 /** A binary record. Each field's first argument is its field number, as in Protocol Buffers. */
 const episodeRecord = record({

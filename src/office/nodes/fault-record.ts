@@ -2,7 +2,7 @@
 // the texts and numbers that are inserted into its message.
 
 import { cutToBytes } from "#base/bytes/bytes";
-import { many, nested, optional, real, record, text } from "#base/bytes/tlv";
+import { many, mapped, nested, optional, real, record, text } from "#base/bytes/tlv";
 import { diagnosisField } from "#base/problems/diagnosis-schema";
 import type { Fault } from "#base/problems/fault";
 import { currentFault, successorOf } from "#base/problems/former-types";
@@ -25,12 +25,8 @@ const figureRecord = record({
   number: optional(real(3)),
 });
 
-const storedType = text(1, NAME_BYTES_MAX);
 /** A former type is replaced while decoding, because some readers only look at a record's type. */
-const faultType: typeof storedType = {
-  ...storedType,
-  get: (reader) => successorOf(storedType.get(reader)),
-};
+const faultType = mapped(text(1, NAME_BYTES_MAX), (type: string) => type, successorOf);
 
 /** Declares the encoding of a fault that has at most this many figures. */
 export function declareFaultRecord(figuresMax: number) {
