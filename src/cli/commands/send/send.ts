@@ -117,9 +117,6 @@ async function sendInput(cli: Cli, given: GivenFields, target: NodeApiOptions): 
 }
 
 function describeCounts({ sent, failed }: ReadingStream["counts"]): string {
-  const sentences = [
-    `Sent ${countOf(sent, "reading")}.`,
-    failed > 0 && `${countOf(failed, "reading")} couldn't be sent.`,
-  ];
-  return sentences.filter(Boolean).join(" ");
+  const summary = `Sent ${countOf(sent, "reading")}.`;
+  return failed === 0 ? summary : `${summary} ${countOf(failed, "reading")} couldn't be sent.`;
 }
