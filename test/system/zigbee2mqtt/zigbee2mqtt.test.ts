@@ -306,6 +306,10 @@ async function checkMissedLeak(site: Site): Promise<void> {
 
   const newCommands = zigbee.commands("plug").slice(commandCount);
   assert.ok(newCommands.every(({ onOff }) => onOff === 0));
+
+  // The thermometer only counts as working again once it has reported its humidity, too.
+  await waitForFields(() => site.device("thermometer"), { state: "stale" });
+  await site.reconnected();
   await site.checkAllDevices();
 }
 
