@@ -488,7 +488,12 @@ test("sensors and actuators work on a virtual Pi", { skip }, async (t) => {
 
     await restartIn(pi, "i2c,dialout");
     await waitForState("door", "failing", /\bgpio group/);
-    await waitForState("board", "ok");
+
+    const isWorking = async () => {
+      pi.say(JSON.stringify({ sensor: "noise", kind: "sound", value: 41.5 }));
+      return (await sensor("board"))?.state === "ok";
+    };
+    await until(isWorking, WAIT_MS_MAX, () => "the board to work again");
   });
 
   await step("GPIO works even if only root may use its sysfs interface", async () => {
