@@ -36,5 +36,12 @@ export const steadyActivity: Reports["activity"] = async (room, [fromMs, toMs]) 
 
 /** Only the room "cellar" was ever out of range. */
 export const coldCellar: Reports["outOfRange"] = async () => [
-  { room: "cellar", name: "Cellar", bad_air_h: null, too_warm_h: 0.5, too_cold_h: 42 },
+  {
+    room: "cellar",
+    name: "Cellar",
+    bad_air_h: null,
+    too_warm_h: 0.5,
+    too_cold_h: 42,
+    limits_used: { co2_ppm: [1_000], too_warm_degc: [25], too_cold_degc: [19] },
+  },
 ];

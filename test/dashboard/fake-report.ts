@@ -2,6 +2,7 @@ import type { Page } from "playwright-core";
 import type { ReportDocument, ReportFigures } from "#office/report/schemas";
 
 const LIMITS = { co2_ppm: 1_000, too_warm_degc: 26, too_cold_degc: 18 };
+const LIMITS_USED = { co2_ppm: [1_000], too_warm_degc: [26], too_cold_degc: [18] };
 
 /** Every fifth room has no motion sensor, and no room has data on Thursday. */
 function figuresOf(number: number): ReportFigures {
@@ -54,6 +55,7 @@ export function fakeReport(roomCount: number): ReportDocument {
     until: "2026-11-16T00:00:00.000Z",
     progress: null,
     limits: LIMITS,
+    limits_used: LIMITS_USED,
     findings: (["bad-air", "heated-empty", "booked-empty"] as const).map((type) => ({
       type,
       unit: "h",
@@ -67,7 +69,7 @@ export function fakeReport(roomCount: number): ReportDocument {
       use,
     })),
     floors: [0, 1].map((at) => ({ ...placeOf(at), ...figuresOf(at) })),
-    rooms: rooms.map((room) => ({ ...room, limits: LIMITS })),
+    rooms: rooms.map((room) => ({ ...room, limits: LIMITS, limits_used: LIMITS_USED })),
   };
 }
 

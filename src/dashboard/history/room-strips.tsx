@@ -65,7 +65,7 @@ export function RoomStrips({ history }: Props) {
     [history, format],
   );
 
-  const { read, hoursIn } = useHoursOutOfRange(history);
+  const { read, hoursIn, limits } = useHoursOutOfRange(history);
   const hasHoursOutside = hoursIn !== undefined;
   const [order, setOrder] = useQueryChoice("sort", ORDERS, hasHoursOutside ? "outside" : "name");
   const rank = RANKS[order];
@@ -165,6 +165,7 @@ export function RoomStrips({ history }: Props) {
           })}
         </tbody>
       </table>
+      {limits && <p class="note">{limits}</p>}
     </>
   );
 }

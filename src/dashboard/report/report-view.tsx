@@ -3,6 +3,8 @@
 // A period has a name such as "2026-W51", "2026-12", "last-week" or "this-month". A report's
 // `progress` is null once the Pi has finished preparing it.
 
+import type { HistorySpaceDocument } from "#office/history/schemas";
+import { limitSentences } from "#office/report/shared/limits";
 import "./report.css";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import type { Formats } from "#base/language/formats";
@@ -29,7 +31,7 @@ const LENGTHS = ["week", "month"] as const;
 
 /** How often to poll while the Pi is still preparing the report. */
 const POLL_MS = 500;
-/** The number of periods to offer. The API has reports for the last 400 days. */
+/** The number of recent periods to offer. As many are offered from the start of the history. */
 const PERIODS = { week: 57, month: 13 };
 
 interface Props {
@@ -70,15 +72,23 @@ export function ReportView({ office, period, floor }: Props) {
   const isCurrentPeriod = shownPeriod?.name === newest?.name;
 
   const titleOf = useMemo(() => periodTitles(formats), [formats]);
+  const since = useRead<HistorySpaceDocument>("/v1/history/space").data?.since;
   const periods = useMemo(() => {
-    const options: Option[] = [];
-    let listed = newest;
-    while (listed && options.length < PERIODS[length]) {
-      options.push([listed.name, titleOf(listed)]);
-      listed = findPeriod(listed.previous);
-    }
-    return options;
-  }, [newest?.name, titleOf]);
+    const listed = new Map<string, string>();
+    const listFrom = (first: ReportPeriod | undefined, direction: "previous" | "next") => {
+      let next = first;
+      for (let count = 0; next && count < PERIODS[length] && !listed.has(next.name); count++) {
+        listed.set(next.name, titleOf(next));
+        next = findPeriod(next[direction]);
+      }
+    };
+
+    listFrom(newest, "previous");
+    if (since)
+      listFrom(parsePeriod(`this-${length}`, "UTC", Math.min(nowMs, Date.parse(since))), "next");
+    listFrom(shownPeriod, "previous");
+    return [...listed].sort(([left], [right]) => right.localeCompare(left));
+  }, [newest?.name, shownPeriod?.name, since, titleOf]);
 
   const rooms = [...office.rooms.values()];
   const floors = floorsOf(rooms, t).filter(({ key }) => key !== "");
@@ -164,7 +174,7 @@ export function ReportView({ office, period, floor }: Props) {
 function Contents({ report }: { readonly report: ReportDocument }) {
   const { format } = useLocale();
   const tReport = useTexts("report");
-  const { progress, limits } = report;
+  const { progress } = report;
   if (progress !== null) {
     return (
       <EmptyState icon="report" title={tReport("preparing")}>
@@ -192,15 +202,11 @@ function Contents({ report }: { readonly report: ReportDocument }) {
     );
   });
 
-  const warm = format.quantity("temperature", limits.too_warm_degc);
-  const cold = format.quantity("temperature", limits.too_cold_degc);
   return (
     <>
       <ol class="findings">{items}</ol>
       <Figures report={report} />
-      <p class="note">
-        {tReport("method", { co2: format.quantity("co2", limits.co2_ppm), warm, cold })}
-      </p>
+      <p class="note">{[...limitSentences(report.rooms, format), tReport("method")].join(" ")}</p>
     </>
   );
 }

@@ -134,6 +134,7 @@ export function createFormat(
         : `${number(value, KINDS[kind].decimals)} ${unit(unitOf(kind))}`,
     /** Converts a temperature to the user's unit. Other values stay the same. */
     toUserUnit,
+    degrees,
     toCelsius: (value: number) => toCelsius(value, degrees),
     number,
   };

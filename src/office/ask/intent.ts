@@ -82,7 +82,8 @@ export type Intent =
       readonly kind: Kind;
       readonly where: Where;
       readonly span: TimeSpan;
-      readonly form: "range" | "mean";
+      /** "hours" asks how long a room was outside its comfort range. */
+      readonly form: "range" | "mean" | "hours";
       readonly side?: Side | undefined;
       /** The limit in a question such as "was it above 25?". */
       readonly limit?: number | undefined;

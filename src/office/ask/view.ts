@@ -44,7 +44,7 @@ export interface AskedPerson
 
 type ReportedRoom = Pick<
   ReportDocument["rooms"][number],
-  "room" | "bad_air_h" | "too_warm_h" | "too_cold_h" | "energy_kwh"
+  "room" | "bad_air_h" | "too_warm_h" | "too_cold_h" | "energy_kwh" | "limits_used"
 >;
 
 export interface AskView {
@@ -78,6 +78,8 @@ export interface AskView {
   /** With `public`, answers don't say who is in, or which devices people have. */
   readonly audience: "all" | "public";
   readonly report: (span: Span) => Promise<readonly ReportedRoom[]>;
+  /** Returns the keys of the rooms with past readings of a kind, including imported ones. */
+  readonly roomsWith: History["roomsWith"];
   /** Returns the past readings of a room. */
   readonly chart: (query: HistoryQuery) => Promise<readonly ChartPoint[]>;
 }
@@ -102,7 +104,7 @@ interface OfficeReader {
 export interface AskServices {
   readonly office: OfficeReader;
   readonly people: Pick<People, "list">;
-  readonly history: Pick<History, "chart">;
+  readonly history: Pick<History, "roomsWith" | "chart">;
   readonly actuators: Pick<Actuators, "all">;
   readonly thermostats: Pick<Thermostats, "all">;
 }
@@ -151,6 +153,7 @@ export function askView(
     ),
     audience,
     report: office.report,
+    roomsWith: (kind) => history.roomsWith(kind),
     chart: async (query) => (await history.chart(query)).points,
   };
 }

@@ -69,8 +69,8 @@ export async function activityOf(
     room,
     from: instant(fromMs),
     to: instant(toMs),
-    limits: sources.terms
-      .during("limits", room, span)
+    limits: splitBySettings(sources, room, span)
+      .flatMap((part) => part.terms.during("limits", room, part.span))
       .map(({ span, value }) => ({ ...periodDocument(span), ...value })),
     targets: targets.map((stretch) => ({ ...periodDocument(stretch), degc: stretch[2] })),
     heating: findPeriods(KNOWN.heating, WAS.heating),
@@ -80,6 +80,17 @@ export async function activityOf(
 }
 
 const NO_ACTIVITY = { flags: [], targets: [] };
+
+/** Splits a span into the days that were imported before the room had sensors, and the rest. */
+function splitBySettings({ context, terms }: Sources, room: string, [fromMs, toMs]: Span) {
+  const imported = context.use(historyFeature).imports.charts.listSeries();
+  const firstDayMs = Math.floor(terms.recordedSinceMs("kinds", room) / DAY_MS) * DAY_MS;
+  const splitMs = imported.some((name) => name.room === room) ? firstDayMs : fromMs;
+  return [
+    { terms: terms.select("imported", toMs), span: [fromMs, Math.min(splitMs, toMs)] as const },
+    { terms: terms.select("measured", toMs), span: [Math.max(splitMs, fromMs), toMs] as const },
+  ].filter(({ span }) => span[0] < span[1]);
+}
 
 /** Reads the flags and targets one UTC day at a time, so that other work can run in between. */
 async function readMinutes({ context, terms, cache }: Sources, room: string, [fromMs, toMs]: Span) {
@@ -108,7 +119,8 @@ async function readMinutes({ context, terms, cache }: Sources, room: string, [fr
     const span = [Math.max(fromMs, dayMs), Math.min(toMs, dayMs + DAY_MS)] as const;
     // Use the time zone that the office had at the end of that day.
     const { zone } = terms.before("week", OFFICE, span[1]);
-    const day = { room, series, span, zone, terms: termsOfDay(terms, room, span) };
+    const version = splitBySettings({ context, terms, cache }, room, span)[0]?.terms ?? terms;
+    const day = { room, series, span, zone, terms: termsOfDay(version, room, span) };
     const { runs, setpoints } = await roomActivity({ ...day, charts });
 
     // The minutes of an old day may have been deleted, so prefer its saved summary.

@@ -25,6 +25,7 @@ import { Refused } from "#feature/operation";
 import type { Span } from "../history/charts.ts";
 import { ONLY_HOURS } from "../history/days.ts";
 import { historyFeature } from "../history/feature.ts";
+import { REPORT_DAYS } from "../history/storage/tiers.ts";
 import {
   changedExclusions,
   correctDay,
@@ -33,8 +34,9 @@ import {
   exclusionsOfDay,
 } from "./excluded-day.ts";
 import { fillWithImports } from "./imported-day.ts";
-import { BEFORE_MS, type RoomDay, roomDay, termsOfDay } from "./room-day.ts";
-import { OFFICE, type Terms } from "./setting-history.ts";
+import { BEFORE_MS, hasFlags, type RoomDay, roomDay, termsOfDay } from "./room-day.ts";
+import { reportLimitsSchema } from "./schemas.ts";
+import { type DaySource, OFFICE, type TermSpan, type Terms } from "./setting-history.ts";
 import { temperaturePartSchema } from "./temperatures.ts";
 
 const count = (max: number) => v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(max));
@@ -52,6 +54,10 @@ const savedRoom = v.object({
   terms: v.string(),
   /** The exclusions that the summary was computed with. */
   excluded: v.optional(v.array(dayExclusionSchema), []),
+  /** The limits that the summary was computed with. Version 0.6.0 didn't save them. */
+  limits: v.optional(
+    v.array(v.object({ span: v.tuple([v.number(), v.number()]), value: reportLimitsSchema })),
+  ),
 });
 /** A room's day with its gaps filled from imports. Here, `terms` is a hash of all its inputs. */
 const filledRoom = v.object({
@@ -74,7 +80,16 @@ const savedDay = v.pipe(
 );
 type SavedDay = v.InferOutput<typeof savedDay>;
 type FilledRoom = RoomDay & { readonly terms: string };
-type SavedRoom = FilledRoom & { readonly excluded: readonly DayExclusion[] };
+type SavedRoom = FilledRoom & {
+  readonly excluded: readonly DayExclusion[];
+  readonly limits?: JudgedDay["limits"] | undefined;
+};
+
+/** A room's day that has readings, with the limits by which its minutes were judged. */
+export interface JudgedDay extends RoomDay {
+  readonly source: DaySource;
+  readonly limits: readonly TermSpan<"limits">[];
+}
 
 export class DayCache {
   isStopped = false;
@@ -87,10 +102,10 @@ export class DayCache {
   ) {}
 
   /**
-   * Returns the summary of each room, by room key. The span starts at midnight UTC, and covers at
-   * most one day. `onProgress` receives a number from 0 to 1.
+   * Returns the summary of each room that has readings. The span starts at midnight UTC, and covers
+   * at most one day. `onProgress` receives a number from 0 to 1.
    */
-  read(span: Span, onProgress = (_: number) => {}): Promise<ReadonlyMap<string, RoomDay>> {
+  read(span: Span, onProgress = (_: number) => {}): Promise<ReadonlyMap<string, JudgedDay>> {
     const day = this.lastRead.then(() => this.update(span, onProgress));
     this.lastRead = day.catch(() => {});
     return day;
@@ -100,7 +115,7 @@ export class DayCache {
   private async update(
     span: Span,
     onProgress: (share: number) => void,
-  ): Promise<ReadonlyMap<string, RoomDay>> {
+  ): Promise<ReadonlyMap<string, JudgedDay>> {
     const [dayMs, untilMs] = span;
     const { days } = this.context.use(historyFeature);
     let saved = parseSavedDay(days.saved(dayMs), untilMs);
@@ -175,7 +190,7 @@ export class DayCache {
       }
 
       await this.giveWay();
-      rooms.set(room, { ...(await roomDay(sources)), terms: hash, excluded });
+      rooms.set(room, { ...(await roomDay(sources)), terms: hash, excluded, limits: terms.limits });
       hasChanged = true;
       onProgress(index / series.length);
     }
@@ -183,14 +198,26 @@ export class DayCache {
     // Fill the gaps from imported readings, and save the day if anything has changed.
     const measured = new Map([...rooms, ...corrected]);
     const filledBefore = new Map(saved?.filled);
-    const filled = await this.addImports(measured, filledBefore, span, zone);
+    const filled = await this.addImports(measured, filledBefore, span);
     hasChanged ||=
       filled.length !== filledBefore.size ||
       filled.some(([room, day]) => day !== filledBefore.get(room));
 
     const day = { untilMs, qualities: [...qualities], rooms: [...rooms], filled, isSettled };
-    if (hasChanged) days.save(dayMs, JSON.stringify(day));
-    return new Map([...measured, ...filled]);
+    // Older summaries aren't kept, so anyone could make this Pi write them again and again.
+    const isKept = dayMs >= this.context.clock.wallMs() - REPORT_DAYS * DAY_MS;
+    if (hasChanged && isKept) days.save(dayMs, JSON.stringify(day));
+
+    const judged = new Map<string, JudgedDay>();
+    for (const [room, summary] of new Map([...measured, ...filled])) {
+      if (!hasFlags(summary, dayMs, span)) continue;
+
+      const source = sourceOf(measured.get(room), span);
+      const savedLimits = source === "measured" ? rooms.get(room)?.limits : undefined;
+      const limits = savedLimits ?? this.terms.select(source, untilMs).during("limits", room, span);
+      judged.set(room, { ...summary, source, limits });
+    }
+    return judged;
   }
 
   /** Returns the days of rooms with imported readings, reusing those in `saved` if still valid. */
@@ -198,7 +225,6 @@ export class DayCache {
     measured: ReadonlyMap<string, RoomDay>,
     saved: ReadonlyMap<string, FilledRoom>,
     span: Span,
-    zone: string,
   ): Promise<[room: string, day: FilledRoom][]> {
     const { charts } = this.context.use(historyFeature).imports;
     const filled: [string, FilledRoom][] = [];
@@ -212,7 +238,9 @@ export class DayCache {
 
       await this.giveWay();
       const measuredDay = measured.get(room);
-      const terms = termsOfDay(this.terms, room, span);
+      const version = this.terms.select(sourceOf(measuredDay, span), span[1]);
+      const { zone } = version.before("week", OFFICE, span[0] + DAY_MS);
+      const terms = termsOfDay(version, room, span);
       const excluded = exclusionsOfDay(charts, series, span);
       const hash = this.hashJson([blocks.sort(), terms, zone, excluded, measuredDay]);
 
@@ -252,6 +280,11 @@ export class DayCache {
     await pause(this.context.timers, 0);
     if (this.isStopped) throw new Refused(503, refusal("pi-stopping"));
   }
+}
+
+/** Returns the source of a room's day that has readings, given the part that was measured. */
+function sourceOf(measured: RoomDay | undefined, span: Span): DaySource {
+  return measured !== undefined && hasFlags(measured, span[0], span) ? "measured" : "imported";
 }
 
 /** Validates runs by hand. A schema is too slow for the million runs of 300 rooms in a month. */

@@ -2,9 +2,10 @@
 // splits it at the office's local midnight, and adds up the minutes in a `Tally` for each room and
 // each date.
 //
-// Every day is judged by the settings that applied at the time. `terms.before(name, room, time)`
-// looks up such a setting. Each minute has bit flags, and the `KNOWN` flags say what was measured
-// in it.
+// This is the only place that counts hours. The History page and questions also start a job.
+//
+// How a day is counted never depends on the requested period, because `Terms.select` chooses the
+// settings for each day. Each minute has bit flags, and the `KNOWN` flags say what was measured.
 
 import { groupBy } from "#base/group-by";
 import { refusal } from "#base/problems/refusals";
@@ -17,23 +18,23 @@ import { Refused } from "#feature/operation";
 import { selectRooms } from "#feature/place-filter";
 import { compareTexts } from "#mesh/protocol/crdt/lattice";
 import type { Span } from "../history/charts.ts";
-import { REPORT_DAYS } from "../history/storage/tiers.ts";
 import { officeWallMs } from "../nodes/office-clock.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { labelOf } from "../rooms/identity/namesakes.ts";
 import { roomTable } from "../rooms/tables.ts";
 import type { KnownRoom } from "../rooms/views.ts";
 import { officeWeek } from "../settings/week.ts";
-import type { DayCache } from "./day-cache.ts";
+import type { DayCache, JudgedDay } from "./day-cache.ts";
 import { selectFindings, type TalliedRow } from "./findings.ts";
-import { KNOWN, type RoomDay } from "./room-day.ts";
+import { hasFlags, KNOWN } from "./room-day.ts";
 import type { ReportDocument, ReportLimits } from "./schemas.ts";
-import { OFFICE, type Terms } from "./setting-history.ts";
+import { type DaySource, OFFICE, type Terms, type TermVersion } from "./setting-history.ts";
+import { mergeLimits } from "./shared/limits.ts";
 import { parsePeriod } from "./shared/period.ts";
 import { type DaySlice, shareOf, sliceDay, Tally } from "./tally.ts";
 
 export interface ReportQuery extends PlaceQuery {
-  /** An exact span of whole minutes to report on, instead of the whole `period`. */
+  /** An exact span of whole minutes to report on, instead of a `period`. */
   readonly span?: Span;
   readonly period?: string;
 }
@@ -53,11 +54,13 @@ const EXPECTED: Partial<Record<Kind, number>> = {
   temperature: KNOWN.temperature,
 };
 
-const EMPTY_DAY: RoomDay = { runs: [], wh: [], temperatures: [] };
+const EMPTY_DAY: JudgedDay = { runs: [], wh: [], temperatures: [], source: "none", limits: [] };
 
 /** A room with its current name and floor, and the `KNOWN` flags that it should have had. */
 type Room = Pick<KnownRoom, "room" | "name" | "label" | "floor" | "building"> & {
   expected: number;
+  /** The source of the room's last day with readings. */
+  source: DaySource;
 };
 
 /** The part of a span that lies in one local day, and the end of that day. */
@@ -86,15 +89,11 @@ export class ReportJob {
     const nowMs = Math.floor(officeWallMs(context));
     const requested = parsePeriod(text, officeWeek(context.replica).zone, nowMs);
     // A finished period uses the time zone that the office had at its end.
-    const { zone } = terms.before("week", OFFICE, requested?.toMs ?? Infinity);
+    const endMs = span?.[1] ?? requested?.toMs ?? Infinity;
+    const { zone } = terms.select("none", endMs).before("week", OFFICE, endMs);
     const period = requested && parsePeriod(requested.name, zone, nowMs);
     if (!period) throw new Refused(400, refusal("report-period-invalid"));
-
-    // Refuse older periods. Their days aren't kept, so anyone could make this Pi compute and write
-    // them again and again.
-    if (period.fromMs > nowMs || period.fromMs < nowMs - REPORT_DAYS * DAY_MS) {
-      throw new Refused(400, refusal("report-too-old", { days: REPORT_DAYS }));
-    }
+    if (period.fromMs > nowMs) throw new Refused(400, refusal("report-in-future"));
 
     const knownRooms = context.use(roomsFeature).known();
     const selected = selectRooms(place, context);
@@ -115,6 +114,7 @@ export class ReportJob {
       until: instant(untilMs),
       progress: 0,
       limits: terms.before("limits", OFFICE, toMs),
+      limits_used: mergeLimits([]),
       findings: [],
       office: Tally.figures([]),
       days: [],
@@ -186,24 +186,31 @@ export class ReportJob {
         const summary = day.get(room) ?? EMPTY_DAY;
         const place = currentRooms.get(room) ?? roomTable.get(this.context.replica, room);
         if (selected !== undefined && !selected.has(room)) continue;
-        const view = roomsByKey.get(room) ?? { ...place, room, expected: 0 };
+        const view: Room = roomsByKey.get(room) ?? { ...place, room, expected: 0, source: "none" };
         roomsByKey.set(room, view);
 
-        for (const part of this.localDays(span)) {
+        const terms = this.terms.select(summary.source, dayMs + DAY_MS);
+        if (hasFlags(summary, dayMs, span)) {
+          view.source = summary.source;
+          tallyIn(roomTallies, view).addLimits(summary, dayMs, span);
+        }
+
+        for (const part of localDays(terms, dayMs, span)) {
           const kinds = this.kindsOf(room, part);
-          const existsThatDay = kinds !== undefined || hasData(summary, dayMs, part.span);
+          const existsThatDay = kinds !== undefined || hasFlags(summary, dayMs, part.span);
           // If a room was added on Wednesday, still count Monday, so that it shows as a gap in the
           // data. If it was removed on Wednesday, skip Thursday.
           if (existsThatDay) existingRooms.add(view);
           else if (this.hasExisted(room, part.endMs)) continue;
           for (const kind of kinds ?? []) view.expected |= EXPECTED[kind] ?? 0;
 
-          const week = this.weekOf(room, part.endMs);
-          const key = JSON.stringify([part.endMs, week.hours]);
-          if (!slices.has(key)) slices.set(key, sliceDay(week, dayMs, part.span));
+          const week = weekOf(terms, room, part.endMs);
+          const key = JSON.stringify([part, week]);
+          if (!slices.has(key))
+            slices.set(key, sliceDay(week, dayMs, part.span, this.document.time_zone));
           const thermostat = {
-            earlyMinutes: this.terms.before("early-start", OFFICE, part.endMs) / MINUTE_MS,
-            usesStandby: this.terms.before("standby", room, part.endMs),
+            earlyMinutes: terms.before("early-start", OFFICE, part.endMs) / MINUTE_MS,
+            usesStandby: terms.before("standby", room, part.endMs),
           };
           for (const slice of slices.get(key) ?? []) {
             if (existsThatDay) tallyIn(dateTallies, slice.date).add(summary, slice, thermostat);
@@ -228,15 +235,6 @@ export class ReportJob {
     return this.terms.during("kinds", room, [0, beforeMs]).some(({ value }) => value !== null);
   }
 
-  /** Cuts a span at the local midnights. */
-  private *localDays([fromMs, toMs]: Span): Generator<LocalDay> {
-    for (let startMs = fromMs; startMs < toMs; ) {
-      const endMs = endOfDay(this.document.time_zone, startMs);
-      yield { span: [startMs, Math.min(endMs, toMs)], endMs };
-      startMs = endMs;
-    }
-  }
-
   /** Returns the kinds that a room had sensors for on a day, or undefined if it didn't exist. */
   private kindsOf(room: string, { span, endMs }: LocalDay): readonly Kind[] | undefined {
     const duringDay = this.terms.during("kinds", room, span).map(({ value }) => value);
@@ -246,32 +244,30 @@ export class ReportJob {
     return known.length === 0 ? undefined : known.flat();
   }
 
-  /** Returns a room's working hours. Those that were set at the end of a day apply to all of it. */
-  private weekOf(room: string, endMs: Millis): Week {
-    const { holidays, hours: usual } = this.terms.before("week", OFFICE, endMs);
-    const hours = this.terms.before("hours", room, endMs) ?? usual;
-    return { zone: this.document.time_zone, holidays, hours: hours.map((day) => day ?? undefined) };
-  }
-
   private async finish(rooms: ReadonlyMap<Room, Tally>, dates: ReadonlyMap<string, Tally>) {
     const rows: TalliedRow[] = [];
     const endMs = Date.parse(this.document.to);
+    const lastLimits = (room: string, source: DaySource) =>
+      this.terms.select(source, endMs).before("limits", room, endMs);
     let expectedSensorMinutes = 0;
     let minutes = 0;
 
     for (const [view, tally] of [...rooms].sort(([a], [b]) => compareTexts(a.room, b.room))) {
       if (rows.length % ROOMS_AT_ONCE === 0) await this.cache.giveWay();
-      rows.push({ ...buildRow(view, tally, this.terms.before("limits", view.room, endMs)), tally });
+      rows.push({ ...buildRow(view, tally, lastLimits(view.room, view.source)), tally });
       expectedSensorMinutes += tally.sensors * tally.minutes();
       minutes += tally.minutes();
     }
 
     await this.cache.giveWay();
+    const isMeasured = [...rooms.keys()].some(({ source }) => source === "measured");
     const hasFloors = rows.some(({ floor }) => floor !== null);
     const floors = groupBy(rooms, ([{ building = "", floor = "" }]) => `${building}\n${floor}`);
     this.document = {
       ...this.document,
       progress: null,
+      limits: lastLimits(OFFICE, isMeasured ? "measured" : "imported"),
+      limits_used: mergeLimits(rows.map(({ limits_used }) => limits_used)),
       findings: selectFindings(rows),
       office: Tally.figures([...rooms.values()]),
       days: [...dates]
@@ -295,16 +291,21 @@ export class ReportJob {
   }
 }
 
-/**
- * Whether anything was measured in a span. A run is a series of minutes with the same flags, and
- * begins where the previous run ends.
- */
-function hasData({ runs }: RoomDay, dayMs: Millis, [fromMs, toMs]: Span): boolean {
-  const timeOf = (minute = 0) => dayMs + minute * MINUTE_MS;
-  return runs.some(
-    ([end, flags], index) =>
-      flags > 0 && timeOf(end) > fromMs && timeOf(runs[index - 1]?.[0]) < toMs,
-  );
+/** Cuts a span at local midnight. The span must lie within the UTC day that begins at `dayMs`. */
+function* localDays(terms: TermVersion, dayMs: Millis, [fromMs, toMs]: Span): Generator<LocalDay> {
+  const { zone } = terms.before("week", OFFICE, dayMs);
+  for (let startMs = fromMs; startMs < toMs; ) {
+    const endMs = endOfDay(zone, startMs);
+    yield { span: [startMs, Math.min(endMs, toMs)], endMs };
+    startMs = endMs;
+  }
+}
+
+/** Returns a room's working hours. Those that were set at the end of a day apply to all of it. */
+function weekOf(terms: TermVersion, room: string, endMs: Millis): Week {
+  const { zone, holidays, hours: usual } = terms.before("week", OFFICE, endMs);
+  const hours = terms.before("hours", room, endMs) ?? usual;
+  return { zone, holidays, hours: hours.map((day) => day ?? undefined) };
 }
 
 function tallyIn<K>(tallies: Map<K, Tally>, key: K): Tally {
@@ -327,5 +328,5 @@ function buildRow(view: Room, tally: Tally, limits: ReportLimits): ReportDocumen
   const row = { room, name: labelOf(view), floor, building, ...Tally.figures([tally]), limits };
   for (const flag of flags.filter((candidate) => Object.values(EXPECTED).includes(candidate)))
     row.data = Math.min(row.data ?? 0, shareOf(tally.minutes(flag), tally.minutes()) ?? 0);
-  return row;
+  return { ...row, limits_used: mergeLimits(tally.limits) };
 }

@@ -9,7 +9,6 @@ import type { FeatureContext } from "#feature/feature";
 import { Refused } from "#feature/operation";
 import type { Span } from "../history/charts.ts";
 import { historyFeature } from "../history/feature.ts";
-import { REPORT_DAYS } from "../history/storage/tiers.ts";
 import { exclusionTable, importTable } from "../history/tables.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { activityOf } from "./activity.ts";
@@ -18,6 +17,7 @@ import { ReportJob, type ReportQuery } from "./report-job.ts";
 import type * as schemas from "./schemas.ts";
 import { Terms } from "./setting-history.ts";
 import { reportSummary, temperatureLines } from "./shared/findings.ts";
+import { limitSentences } from "./shared/limits.ts";
 import { ACTIVITY_DAYS_MAX } from "./shared/period.ts";
 
 /** How long a caller waits for a report before they get its progress instead. */
@@ -94,14 +94,13 @@ export class Reports implements Service {
     return job.document;
   }
 
-  /** Returns the rooms' figures for a span in the last month, or none if they aren't ready soon. */
+  /** Returns the rooms' figures for up to a month, or none if they aren't ready soon. */
   async roomsDuring([fromMs, toMs]: Span): Promise<schemas.ReportDocument["rooms"]> {
-    if (fromMs < this.context.clock.wallMs() - (PREPARED_DAYS + 1) * DAY_MS) return [];
+    if (toMs - fromMs > ACTIVITY_DAYS_MAX * DAY_MS) return [];
 
     const span = [fromMs - (fromMs % MINUTE_MS), toMs - (toMs % MINUTE_MS)] as const;
     try {
-      // "this-week" is only a placeholder, because `span` overrides its dates.
-      return (await this.soFar({ period: "this-week", span })).rooms;
+      return (await this.soFar({ span })).rooms;
     } catch (error) {
       if (error instanceof Refused) return [];
       throw error;
@@ -110,8 +109,7 @@ export class Reports implements Service {
 
   /**
    * Returns how long each room was outside its comfort range in a span of whole minutes. The result
-   * is empty if the span begins on a day that reports don't cover. Throws `Refused`, for example
-   * if the span is too long.
+   * is empty if the span begins in the future. Throws `Refused`, for example if it is too long.
    */
   async outOfRange(span: Span): Promise<readonly schemas.OutOfRangeDocument[]> {
     const [fromMs, toMs] = span;
@@ -119,16 +117,16 @@ export class Reports implements Service {
       throw new Refused(400, `Choose a period that is shorter than ${ACTIVITY_DAYS_MAX} days.`);
     }
 
-    const agoMs = this.context.clock.wallMs() - fromMs;
-    if (agoMs < 0 || agoMs > REPORT_DAYS * DAY_MS) return [];
+    if (fromMs > this.context.clock.wallMs()) return [];
 
-    const { rooms } = await this.complete({ period: "this-week", span });
-    return rooms.map(({ room, name, bad_air_h, too_warm_h, too_cold_h }) => ({
+    const { rooms } = await this.complete({ span });
+    return rooms.map(({ room, name, bad_air_h, too_warm_h, too_cold_h, limits_used }) => ({
       room,
       name,
       bad_air_h,
       too_warm_h,
       too_cold_h,
+      limits_used,
     }));
   }
 
@@ -156,8 +154,9 @@ export class Reports implements Service {
       temperature_unit: degrees = "C",
     } = this.context.use(settingsFeature).now.office;
     const formats = new Formats(language, locale);
+    const limits = limitSentences(job.document.rooms, { formats, degrees });
     const temperatures = temperatureLines(job.document.rooms, formats, degrees);
-    return [reportSummary(job.document, formats), ...temperatures].join("\n");
+    return [reportSummary(job.document, formats), ...limits, ...temperatures].join("\n");
   }
 
   /**

@@ -13,7 +13,7 @@ import type { Charts, Span } from "../history/charts.ts";
 import type { SeriesName } from "../history/storage/segment.ts";
 import { pastOccupancy } from "../rooms/occupancy.ts";
 import { sideOf } from "../thermostats/comfort.ts";
-import { OFFICE, ruleFrom, type Terms } from "./setting-history.ts";
+import { OFFICE, ruleFrom, type TermVersion } from "./setting-history.ts";
 import { type TemperaturePart, temperatureParts } from "./temperatures.ts";
 
 /** The flags that say which kinds of data were available in a minute. */
@@ -64,7 +64,7 @@ const LAG_MINUTES_MAX = 60;
  * as occupancy, `limits` is the comfort range, and `sensors` says which sensors counted for the
  * room.
  */
-export function termsOfDay(terms: Terms, room: string, [dayMs, toMs]: Span) {
+export function termsOfDay(terms: TermVersion, room: string, [dayMs, toMs]: Span) {
   const span = [dayMs - BEFORE_MS, toMs] as const;
   return {
     halfLife: terms.during("half-life", OFFICE, span),
@@ -231,6 +231,21 @@ export function runsOf(flags: Uint16Array): RoomDay["runs"] {
     if (end === flags.length || runFlags !== flags[end]) runs.push([end, runFlags]);
   }
   return runs;
+}
+
+/** Whether any minute of a span has one of the flags in `mask`. By default, any flag will do. */
+export function hasFlags(
+  { runs }: RoomDay,
+  dayMs: Millis,
+  [fromMs, toMs]: Span,
+  mask = ~0,
+): boolean {
+  const timeOf = (minute = 0) => dayMs + minute * MINUTE_MS;
+  // A run begins where the previous run ends.
+  return runs.some(
+    ([end, flags], index) =>
+      (flags & mask) !== 0 && timeOf(end) > fromMs && timeOf(runs[index - 1]?.[0]) < toMs,
+  );
 }
 
 function integerAt(values: Minutes, minute: number): number | undefined {

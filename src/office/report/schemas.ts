@@ -62,6 +62,13 @@ export const reportLimitsSchema = v.object({
   too_dry_percent: v.optional(v.number()),
 });
 
+const values = list(v.number());
+const limitsUsed = described(
+  v.object({ co2_ppm: values, too_warm_degc: values, too_cold_degc: values }),
+  "The limits with which the hours were counted, in ascending order. A limit has several values " +
+    "if it differed between rooms or changed during the period, and none without readings.",
+);
+
 const period = { from: time, to: time };
 const activePeriods = (description: string) =>
   described(
@@ -95,6 +102,7 @@ export const outOfRangeSchema = v.object({
   bad_air_h: figures.bad_air_h,
   too_warm_h: figures.too_warm_h,
   too_cold_h: figures.too_cold_h,
+  limits_used: limitsUsed,
 });
 export type OutOfRangeDocument = v.InferOutput<typeof outOfRangeSchema>;
 
@@ -129,8 +137,10 @@ export const reportSchema = v.object({
   ),
   limits: described(
     reportLimitsSchema,
-    "The office's comfort range at the end of the period. A room can have different limits.",
+    "The office's comfort range at the end of the period, or its current range if the office " +
+      "measured nothing in the period.",
   ),
+  limits_used: limitsUsed,
   findings: described(list(reportFindingSchema), "The three most important findings."),
   office: described(reportFiguresSchema, "The combined figures for all rooms in the report."),
   days: described(
@@ -141,7 +151,15 @@ export const reportSchema = v.object({
     list(v.object({ ...place, ...figures })),
     "The figures for each floor. The list is empty if no room is assigned to a floor.",
   ),
-  rooms: list(v.object({ ...roomFields, ...place, ...figures, limits: reportLimitsSchema })),
+  rooms: list(
+    v.object({
+      ...roomFields,
+      ...place,
+      ...figures,
+      limits: reportLimitsSchema,
+      limits_used: limitsUsed,
+    }),
+  ),
 });
 
 export type ReportDocument = v.InferOutput<typeof reportSchema>;

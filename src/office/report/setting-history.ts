@@ -1,8 +1,9 @@
 // Keeps the history of the report's terms. A term is a setting that affects how readings are
 // evaluated, such as the working hours or the comfort range.
 //
-// One Pi records each change with its time. A day is therefore always evaluated with the settings
-// that applied on that day, no matter when its report is computed.
+// One Pi records each change with its time. A measured day is therefore always evaluated with the
+// settings that applied on that day, no matter when its report is computed. An imported day has no
+// such settings, so it uses the current ones. `Terms.select` makes this choice for all readers.
 
 import * as v from "valibot";
 import { groupBy } from "#base/group-by";
@@ -94,11 +95,35 @@ export const OFFICE = "";
  */
 const PAUSE_MS_PER_ROOM = 500;
 
+/** One version of the settings: either the recorded ones, or the current ones for all times. */
+export type TermVersion = Pick<Terms, "during" | "before">;
+
+/** A room's day is "measured" if it has any readings from the office's own sensors. */
+export type DaySource = "measured" | "imported" | "none";
+
 export class Terms {
   /** The earliest time for the next check, on the monotonic clock. */
   private nextMs = -Infinity;
+  private readonly current: TermVersion = {
+    during: (term, room, span) => [{ span, value: this.now(term, room) }],
+    before: (term, room) => this.now(term, room),
+  };
 
   constructor(private readonly context: FeatureContext) {}
+
+  /**
+   * Returns the settings for a period that ends at `endMs`. A period without readings counts as
+   * imported if the office didn't exist yet, because only an import can fill it.
+   */
+  select(source: DaySource, endMs: Millis): TermVersion {
+    const isBeforeOffice = source === "none" && endMs <= this.recordedSinceMs("week", OFFICE);
+    return source === "imported" || isBeforeOffice ? this.current : this;
+  }
+
+  /** Returns the time of a term's oldest record, or Infinity if it has none. */
+  recordedSinceMs(term: Term, room: string): Millis {
+    return termChanges(this.context.replica).get(keyOf(term, room))?.[0]?.fromMs ?? Infinity;
+  }
 
   /**
    * Records the terms that have changed. Only the Pi with the lowest ID among the reachable Pis

@@ -11,8 +11,10 @@
 import { MINUTE_MS, type Millis } from "#base/time/time";
 import { localTime, type Week, workingPeriod } from "#base/time/week";
 import type { Span } from "../history/charts.ts";
-import { KNOWN, QUARTER_MINUTES, type RoomDay, WAS } from "./room-day.ts";
+import type { JudgedDay } from "./day-cache.ts";
+import { hasFlags, KNOWN, QUARTER_MINUTES, type RoomDay, WAS } from "./room-day.ts";
 import type { ReportFigures } from "./schemas.ts";
+import type { UsedLimits } from "./shared/limits.ts";
 import { type TemperaturePart, temperatureFigures } from "./temperatures.ts";
 
 const HOUR_MINUTES = 60;
@@ -54,8 +56,16 @@ export interface ThermostatTerms {
  */
 export const EMPTY = { early: 1 << 16, closed: 1 << 17, standby: 1 << 18, unused: 1 << 19 };
 
-/** Cuts a span into slices. The span must lie within the UTC day that begins at `dayMs`. */
-export function sliceDay(week: Week, dayMs: Millis, [fromMs, toMs]: Span): readonly DaySlice[] {
+/**
+ * Cuts a span into slices. The span must lie within the UTC day that begins at `dayMs`. Their dates
+ * are in `dateZone`, so that a report has one calendar even if the office's time zone has changed.
+ */
+export function sliceDay(
+  week: Week,
+  dayMs: Millis,
+  [fromMs, toMs]: Span,
+  dateZone = week.zone,
+): readonly DaySlice[] {
   const slices: DaySlice[] = [];
   let period = workingPeriod(week, fromMs);
   for (let atMs = fromMs, endMs = fromMs; atMs < toMs; atMs = endMs) {
@@ -67,7 +77,7 @@ export function sliceDay(week: Week, dayMs: Millis, [fromMs, toMs]: Span): reado
     slices.push({
       from: (atMs - dayMs) / MINUTE_MS,
       to: (endMs - dayMs) / MINUTE_MS,
-      date,
+      date: dateZone === week.zone ? date : localTime(dateZone, atMs).date,
       hour: weekday * DAY_HOURS + Math.floor(minute / HOUR_MINUTES),
       working: period.isWorking ? WAS.working : 0,
       turn: ((period.untilMs ?? Infinity) - dayMs) / MINUTE_MS,
@@ -80,6 +90,7 @@ export function sliceDay(week: Week, dayMs: Millis, [fromMs, toMs]: Span): reado
 export class Tally {
   /** The number of `KNOWN` flags that a minute has if all sensors work. */
   sensors = 0;
+  readonly limits: Partial<UsedLimits>[] = [];
   private readonly byFlags = new Map<number, number>();
   /** The minutes in use, for each hour of the week. */
   private readonly used = new Uint32Array(WEEK_DAYS * DAY_HOURS);
@@ -121,6 +132,19 @@ export class Tally {
 
     for (const part of temperatures)
       if (part.from >= from && part.from < to) this.temperatures.push(part);
+  }
+
+  /** Notes the limits that the readings within a span of a UTC day were compared with. */
+  addLimits(day: JudgedDay, dayMs: Millis, [fromMs, toMs]: Span): void {
+    for (const { span, value } of day.limits) {
+      const overlap = [Math.max(fromMs, span[0]), Math.min(toMs, span[1])] as const;
+      const has = (flag: number) => overlap[0] < overlap[1] && hasFlags(day, dayMs, overlap, flag);
+      if (has(KNOWN.air)) this.limits.push({ co2_ppm: [value.co2_ppm] });
+      if (has(KNOWN.temperature)) {
+        this.limits.push({ too_warm_degc: [value.too_warm_degc] });
+        this.limits.push({ too_cold_degc: [value.too_cold_degc] });
+      }
+    }
   }
 
   private count(flags: number, minutes: number): void {

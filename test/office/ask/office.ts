@@ -222,8 +222,16 @@ export const OFFICE: AskView = {
   actuators: ACTUATORS,
   thermostats: [],
   comfortIn: () => ({ limits: limitsOf(DEFAULT_COMFORT), applies: true }),
+  roomsWith: () => [],
   report: async () => [
-    { room: "meeting-room", bad_air_h: 4, too_warm_h: 0, too_cold_h: 0, energy_kwh: 12.5 },
+    {
+      room: "meeting-room",
+      bad_air_h: 4,
+      too_warm_h: 0,
+      too_cold_h: 0,
+      energy_kwh: 12.5,
+      limits_used: { co2_ppm: [1_000], too_warm_degc: [25], too_cold_degc: [19] },
+    },
   ],
   problems: [
     problemOf(

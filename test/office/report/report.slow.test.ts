@@ -150,6 +150,9 @@ test("a gap in the data counts as neither empty nor comfortable, and the future 
     finding("gaps", { rooms: "Lab (97% do tempo)" }),
     finding("bad-air", { rooms: "em Lab durante 2 horas" }),
     finding("too-cold", { rooms: "em Lab durante 2,2 horas" }),
+    finding("limits.used", {
+      limits: "CO₂ acima de 1000 ppm, temperaturas acima de 25 °C e temperaturas abaixo de 19 °C",
+    }),
     finding("temperatures"),
     "Lab: 18,0 / 21,8 / 26,0 °C",
   ]);
@@ -326,8 +329,7 @@ test("a visitor gets the progress and then the report, and invalid queries are r
   const { progress, rooms } = await office.wait(ask(`period=${WEEK}`));
   assert.deepEqual([progress, rooms[0]?.bad_air_h], [null, 0]);
 
-  await assert.rejects(ask("period=2026-W03"), /that started within/);
-  await assert.rejects(office.wait(ask("period=2024-12")), /last 400 days/);
+  await assert.rejects(ask("period=2026-W03"), /already started/);
   await assert.rejects(ask("period=soon"), /such as 2026-W47/);
   await assert.rejects(ask("floor=7"), /no rooms on this floor/);
 });

@@ -3,6 +3,7 @@
 import { EXIT, ExitError } from "#base/exit";
 import { type ReportDocument, reportSchema } from "#office/report/schemas";
 import { reportSummary } from "#office/report/shared/findings";
+import { limitSentences } from "#office/report/shared/limits";
 import type { Cli } from "../../cli.ts";
 import { addPlaceFilters, applyFilters, type Filters } from "../../filters.ts";
 import { quantity, terminalFormats } from "../../format.ts";
@@ -71,7 +72,7 @@ async function report(cli: Cli, period: string, { csv, ...filters }: Filters & {
 }
 
 async function reportText(document: ReportDocument, cli: Cli): Promise<string> {
-  const { rooms, floors, office, limits } = document;
+  const { rooms, floors, office } = document;
   const floorRows = floors.map(({ building, floor, ...row }) => ({
     ...row,
     name: [building, floor === null ? "No floor" : `Floor ${floor}`].filter(Boolean).join(", "),
@@ -90,15 +91,11 @@ async function reportText(document: ReportDocument, cli: Cli): Promise<string> {
     },
   }));
 
-  const [warm, cold] = [limits.too_warm_degc, limits.too_cold_degc].map((degC) =>
-    quantity(degC, "degC", degrees),
-  );
+  const limits = limitSentences(rooms, { formats: terminalFormats("LC_NUMERIC"), degrees });
   return `${reportSummary(document, terminalFormats("LC_TIME"))}
 
 ${cli.table(rows, [{ title: "ROOM", cell: ({ name }) => name }, ...columns])}
-BAD AIR is the time with CO₂ above ${limits.co2_ppm} ppm. WARM is the time above ${warm}.
-COLD is the time below ${cold}. A room can have its own comfort range.
-The limits apply during working hours and whenever a room is in use.
+${["BAD AIR, WARM and COLD are the hours outside the comfort range.", ...limits].join("\n")}
 DATA is the share of the period that has readings. USE covers working hours only.
 Each (EMPTY) column shows how many of the hours to its left the room was empty.
 An empty cell means that there is no data.

@@ -13,9 +13,9 @@ export const answerEnergy: Answering<"energy", Promise<Lines>> = async (
   { where, span },
 ) => {
   const rooms = roomsOf(view, where);
-  // The report has one row per room. It has none if it isn't ready in time, or the span is too old.
+  // The report has one row per room. It has none if it isn't ready in time, or for a long span.
   const rows = await view.report([span.fromMs, span.toMs]);
-  if (rows.length === 0) return [{ text: phrasing.noData("energyNotReady") }];
+  if (rows.length === 0) return [{ text: phrasing.noData("figuresNotReady") }];
 
   const measured = rows
     .flatMap(({ room, energy_kwh: kwh }) =>

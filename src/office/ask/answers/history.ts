@@ -7,7 +7,7 @@ import type { ChartPoint } from "../../history/charts.ts";
 import type { Side, TimeSpan } from "../intent.ts";
 import type { AskView } from "../view.ts";
 import type { AnswerLine, Phrasing } from "./phrasing.ts";
-import { noSensor, readingOf, sortByValue } from "./readings.ts";
+import { noSensor, sortByValue } from "./readings.ts";
 
 /** The default resolution. It is fine enough for "at 13:25", and still fast for a whole day. */
 const STEP_MS = 5 * MINUTE_MS;
@@ -83,6 +83,12 @@ export function roomsMeasuring(view: AskView, kind: Kind, side: Side = "above"):
   return sortByValue(readings, side).map(({ room }) => room);
 }
 
+/** Like `roomsMeasuring`, but adds the rooms that only have past readings, such as imported ones. */
+export function roomsWithPast(view: AskView, kind: Kind, side?: Side): readonly string[] {
+  const past = view.roomsWith(kind).filter((key) => view.rooms.some(({ room }) => room === key));
+  return [...new Set([...roomsMeasuring(view, kind, side), ...past])];
+}
+
 /** Explains why these rooms have no history: they lack either a sensor or stored readings. */
 export function noHistoryLine(
   view: AskView,
@@ -90,7 +96,7 @@ export function noHistoryLine(
   rooms: readonly string[],
   kind: Kind,
 ): AnswerLine {
-  if (!rooms.some((key) => readingOf(view, key, kind)))
+  if (!roomsWithPast(view, kind).some((key) => rooms.includes(key)))
     return noSensor(view, phrasing, rooms, kind);
 
   const room = phrasing.rooms(rooms);

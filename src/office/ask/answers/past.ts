@@ -7,6 +7,7 @@
 
 import { DAY_MS, HOUR_MS, type Millis } from "#base/time/time";
 import type { ChartPoint } from "../../history/charts.ts";
+import { findCountedLimit, limitSentences } from "../../report/shared/limits.ts";
 import type { IntentOfType, Side, TimeSpan } from "../intent.ts";
 import type { AskView } from "../view.ts";
 import { isUnrated, matchesCondition } from "./comfort.ts";
@@ -16,12 +17,13 @@ import {
   ROOMS_MAX,
   type RoomPast,
   readRoomHistories,
-  roomsMeasuring,
+  roomsWithPast,
   withExactHour,
 } from "./history.ts";
 import type { Answering, Lines, SentenceName } from "./phrasing.ts";
 import {
   type AnswerLine,
+  firstLines,
   LINES_MAX,
   type Phrasing,
   qualityText,
@@ -31,17 +33,6 @@ import { freshReadings, readingOf, roomReadingLine, sortByValue, unratedLine } f
 
 /** If more than this fraction of a period is missing at its start, the answer says so. */
 const LATE_SHARE = 0.1;
-
-/**
- * The fields of the office's report that count a room's uncomfortable hours. They answer questions
- * such as "was it too warm?", because the report applies the limits and working hours that were in
- * effect at the time.
- */
-const REPORT_FIELDS: Readonly<Record<string, "too_warm_h" | "too_cold_h" | "bad_air_h">> = {
-  "temperature above": "too_warm_h",
-  "temperature below": "too_cold_h",
-  "co2 above": "bad_air_h",
-};
 
 /** The highest value ("above") or the lowest ("below"), with its room and time. */
 interface Peak {
@@ -54,7 +45,7 @@ interface Peak {
 /** Gives the values during a period, or the highest or lowest value with its time. */
 export const answerPast: Answering<"past", Promise<Lines>> = async (view, phrasing, asked) => {
   const { kind, where, span, side } = asked;
-  const rooms = where.scope === "rooms" ? where.rooms : roomsMeasuring(view, kind, side);
+  const rooms = where.scope === "rooms" ? where.rooms : roomsWithPast(view, kind, side);
   const histories = await readRoomHistories(view, rooms, kind, span);
   const known = histories.filter(({ points }) => points.length > 0);
   if (known.length === 0) return [noHistoryLine(view, phrasing, rooms, kind)];
@@ -104,10 +95,12 @@ async function linesOfPast(
   if (kind === "contact") return known.map((past) => wasOpenLine(phrasing, past, span));
   if (kind === "leak") return known.map((past) => wasWetLine(phrasing, past, span));
 
+  if (form === "hours") return (await countHours(view, phrasing, asked, rooms)).lines;
+
   const peak = side && findPeak(known, side);
   if (peak !== undefined && form === "range" && !span.isMoment) {
-    const line = await peakLine(view, phrasing, asked, rooms, peak);
-    return [line, ...truncationNote(phrasing, rooms, ROOMS_MAX)];
+    const lines = await peakLines(view, phrasing, asked, rooms, peak);
+    return [...lines, ...truncationNote(phrasing, rooms, ROOMS_MAX)];
   }
 
   return [
@@ -118,14 +111,14 @@ async function linesOfPast(
 }
 
 /** Gives the highest or lowest value, after a yes or no if the question calls for one. */
-async function peakLine(
+async function peakLines(
   view: AskView,
   phrasing: Phrasing,
   asked: IntentOfType<"past">,
   rooms: readonly string[],
   peak: Peak,
-): Promise<AnswerLine> {
-  const { kind, span, isYesNo } = asked;
+): Promise<Lines> {
+  const { kind, span, limit, isYesNo } = asked;
   const text = phrasing.text(peak.side === "above" ? "pastHighest" : "pastLowest", {
     room: phrasing.room(peak.room),
     value: phrasing.amount(kind, peak.value),
@@ -133,32 +126,49 @@ async function peakLine(
     kind: phrasing.measure(kind),
     during: phrasing.during(span),
   });
-  if (!isYesNo) return { text };
+  if (!isYesNo) return [{ text }];
 
-  const yesOrNo = await decideYesOrNo(view, asked, rooms, peak);
-  if (yesOrNo === undefined) return { text };
-  return { text: `${phrasing.text(yesOrNo)} ${text}` };
-}
-
-/** Answers a question such as "was it too warm?". Returns undefined if the report can't tell. */
-async function decideYesOrNo(
-  view: AskView,
-  { kind, span, limit }: IntentOfType<"past">,
-  rooms: readonly string[],
-  { room, value, side }: Peak,
-): Promise<SentenceName | undefined> {
-  const reportField = REPORT_FIELDS[`${kind} ${side}`];
-  if (limit !== undefined || reportField === undefined) {
-    return matchesCondition(view, { room, kind, value }, side, limit) ? "yes" : "no";
+  if (limit !== undefined || findCountedLimit(asked) === undefined) {
+    const isBeyond = matchesCondition(view, { ...peak, kind }, peak.side, limit);
+    return [{ text: `${phrasing.text(isBeyond ? "yes" : "no")} ${text}` }];
   }
 
-  const rows = await view.report([span.fromMs, span.toMs]);
-  const hours = rows
-    .filter((row) => rooms.includes(row.room))
-    .flatMap((row) => row[reportField] ?? []);
-  if (hours.length === 0) return undefined;
+  const { verdict, lines } = await countHours(view, phrasing, asked, rooms);
+  return [{ text: verdict ? `${phrasing.text(verdict)} ${text}` : text }, ...lines];
+}
+
+/**
+ * Lists the hours outside the comfort range as the report counts them, and the limit that it used.
+ * `verdict` answers a question such as "was it too warm?", unless the report can't tell.
+ */
+async function countHours(
+  view: AskView,
+  phrasing: Phrasing,
+  asked: IntentOfType<"past">,
+  rooms: readonly string[],
+): Promise<{ readonly lines: Lines; readonly verdict?: SentenceName }> {
+  const explain = (why: SentenceName) => ({ lines: [{ text: phrasing.noData(why) }] });
+  const counted = findCountedLimit(asked);
+  const report = await view.report([asked.span.fromMs, asked.span.toMs]);
+  if (counted === undefined || report.length === 0) return explain("figuresNotReady");
+
+  const rows = report
+    .filter((row) => rooms.includes(row.room) && row[counted.figure] !== null)
+    .map((row) => ({ ...row, hours: row[counted.figure] ?? 0 }))
+    .sort((left, right) => right.hours - left.hours);
+  if (rows.length === 0) return explain("hoursNone");
+
+  const used = rows.flatMap((row) => row.limits_used[counted.limit]);
+  if (used.some((limit) => limit !== (asked.limit ?? limit))) return explain("hoursOtherLimit");
+
+  const lines = rows.map(({ room, hours }) => {
+    const value = phrasing.withUnit(hours, "hour");
+    return { text: phrasing.text("reading", { room: phrasing.room(room), value }) };
+  });
+  const limits = { text: limitSentences(rows, phrasing, [counted]).join(" ") };
   // "notWhileRated" says: not during working hours, and not while the room was in use.
-  return hours.some((roomHours) => roomHours > 0) ? "yes" : "notWhileRated";
+  const verdict = rows.some(({ hours }) => hours > 0) ? "yes" : "notWhileRated";
+  return { lines: [...firstLines(phrasing, lines), limits], verdict };
 }
 
 /** Gives one room's average, its value at a moment, or the range of its values. */

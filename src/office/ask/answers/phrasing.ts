@@ -88,7 +88,7 @@ export class Phrasing {
   constructor(
     readonly language: Language,
     { rooms, wallMs, zone }: AskView,
-    degrees: Degrees,
+    readonly degrees: Degrees,
     locale: string | undefined,
   ) {
     this.isFahrenheit = degrees === "F";
@@ -347,7 +347,7 @@ export class Phrasing {
     return this.formats.date(local, isThisYear ? "day" : "dayAndYear");
   }
 
-  private withUnit(count: number, unit: Unit | TimeUnit): string {
+  withUnit(count: number, unit: Unit | TimeUnit): string {
     const number = this.formats.number(count, DECIMALS_MAX);
     return unit === "1" || unit === "boolean" ? number : this.t(`units.${unit}`, { count, number });
   }

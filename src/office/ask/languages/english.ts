@@ -154,7 +154,7 @@ const VOCABULARY: Vocabulary = {
     which: "what, which, whats, what is, what are, list",
     how: "how, hows",
     howMany: "how many, number of, how much",
-    howLong: "how long, how long ago, for how long, since how long",
+    howLong: "how long, how long ago, for how long, since how long, how many hours",
     why: "why, how come",
     where: `
       where, wheres, where is, where are, have you seen, has anyone seen, has anybody seen, seen

@@ -135,7 +135,7 @@ const VOCABULARY: Vocabulary = {
     which: "o que, qual, quais, que sala, que salas, lista",
     how: "quão, como, como está, como estão",
     howMany: "quantos, quantas, quanto, quanta, número de",
-    howLong: "há quanto tempo, quanto tempo, há quantas horas, faz quanto tempo",
+    howLong: "há quanto tempo, quanto tempo, há quantas horas, quantas horas, faz quanto tempo",
     why: "porque, por que, por quê, pq",
     where: "onde, onde está, onde anda, cadê, viste, alguém viu",
     who: "quem, quem é, de quem é, quem tem, pertence, dono de, dono do",

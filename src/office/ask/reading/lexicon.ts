@@ -13,6 +13,7 @@ import type { ActuatorKind } from "#base/readings/actuator";
 import { ROOM_KINDS } from "#base/readings/kind";
 import { isIp, isMac, isNumber, type Words, wordsOf } from "#base/text/words";
 import { type Language, phrasesOf, type TimeWord } from "../languages/language.ts";
+import { isDate, joinDates } from "./dates.ts";
 import type { Names } from "./names.ts";
 import { is, type Tag, type Term } from "./sentence.ts";
 import { correctTypo } from "./spelling.ts";
@@ -115,7 +116,7 @@ export class Lexicon {
       [word, `${word}s`, word.replace(this.endings, "")].some((form) => this.words.has(form)) ||
       /^-?\d/.test(word) ||
       names.knows(word);
-    const words = this.expandWords(typed, names);
+    const words = this.expandWords(joinDates(typed, this.language), names);
     const unknown = words.filter((word) => !isKnown(word));
     if (unknown.length === 0 || unknown.length > UNKNOWN_MAX) return { words, typos: 0 };
 
@@ -178,6 +179,7 @@ export class Lexicon {
     const word = words[index] ?? "";
     if (isMac(word)) return { text: word, tags: ["mac"] };
     if (isIp(word)) return { text: word, tags: ["ip"] };
+    if (isDate(word)) return { text: word, tags: ["date"] };
 
     // General words don't abbreviate a room's name. "Room" alone doesn't identify a room, and
     // "open" doesn't mean the open space.

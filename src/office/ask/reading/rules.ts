@@ -16,6 +16,7 @@
 // means "free" or "taken". `isRated` makes the answer say whether the values are comfortable.
 
 import { isBooleanKind, type Kind } from "#base/readings/kind";
+import { findCountedLimit } from "../../report/shared/limits.ts";
 import { isThermostatJob } from "../../thermostats/turn.ts";
 import { type Intent, type Side, type Write, whereOf } from "../intent.ts";
 import { type AskedTime, is, type Sentence, type Tag } from "./sentence.ts";
@@ -348,6 +349,23 @@ const VALUES: readonly QuestionRule[] = [
     explains: "kinds",
     applies: ({ kinds }) => kinds.length > 1,
     means: ({ where, kinds }) => ({ type: "room", where, kinds }),
+  },
+  {
+    // "How long was the lab stuffy last week"
+    needs: [["howLong"], ["quality", "limit", "level"]],
+    takes: [...PLACE, "kind"],
+    tenses: UNTIL_NOW,
+    explains: "limit",
+    applies: (sentence) =>
+      sentence.time.isNamed &&
+      hasValue(sentence) &&
+      sentence.side !== undefined &&
+      findCountedLimit(qualityOf(sentence)) !== undefined,
+    means: (sentence) => {
+      const { where, time, limit } = sentence;
+      const about = { ...qualityOf(sentence), where, span: time.span, limit: limit?.value };
+      return { type: "past", form: "hours", isYesNo: false, ...about };
+    },
   },
   {
     // "When did the lab get so warm", "how long has the CO2 been above 1000"

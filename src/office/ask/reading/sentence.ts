@@ -38,6 +38,8 @@ export type Tag =
   | "time"
   /** A time of day, such as "9:30". */
   | "clock"
+  /** A day or a month, such as "2015-02-05" or "2015-02". */
+  | "date"
   | "number"
   | "ordinal"
   | "mac"

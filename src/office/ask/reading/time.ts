@@ -6,6 +6,7 @@
 
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
 import { localDate, localTime, timeOnDay } from "#base/time/week";
+import { parsePeriod } from "../../report/shared/period.ts";
 import type { TimeSpan } from "../intent.ts";
 import { type TimeWord, WEEKDAYS } from "../languages/language.ts";
 import type { AskView } from "../view.ts";
@@ -58,9 +59,10 @@ export function readTime(
     const needsNumber = term.time === "am" || term.time === "minute";
     return term.time !== undefined && (!needsNumber || numbers.includes(before));
   });
+  const dates = terms.filter((term) => is(term, "date"));
 
   const isPartOfTime = (term: Term | undefined) =>
-    [...numbers, ...timeWords].includes(term as Term);
+    [...numbers, ...timeWords, ...dates].includes(term as Term);
   const prepositions = terms.filter(
     (term, index) =>
       (is(term, "since", "before", "ago", "from", "to", "at") && isPartOfTime(terms[index + 1])) ||
@@ -74,6 +76,7 @@ export function readTime(
   );
   const written: WrittenTime = {
     words,
+    dates: dates.map(({ text }) => text),
     hours: resolveHours(timesOfDay, terms, words),
     count: count?.number ?? 1,
     isAgo: prepositions.some((term) => is(term, "ago")),
@@ -86,7 +89,7 @@ export function readTime(
   );
   const looksBack = has("was") || has("did") || preposition === "since";
   // In the morning, "how warm was it at 3 pm" is about yesterday.
-  if (span !== undefined && span.fromMs > nowMs && looksBack) {
+  if (span !== undefined && span.fromMs > nowMs && looksBack && dates.length === 0) {
     span = resolveSpan({ ...written, words: [...words, "yesterday"] }, now);
   }
 
@@ -105,6 +108,7 @@ export function readTime(
 
   const isOnly = (...allowed: readonly TimeWord[]) =>
     timesOfDay.length === 0 &&
+    dates.length === 0 &&
     !written.isAgo &&
     !looksBack &&
     words.every((word) => allowed.includes(word));
@@ -125,6 +129,8 @@ export function readTime(
 /** A time as the question words it, before it is converted into a span. */
 interface WrittenTime {
   readonly words: readonly TimeWord[];
+  /** Days or months, such as "2015-02-05" or "2015-02". */
+  readonly dates: readonly string[];
   /** A time of day, or the start and end of a range, in hours after midnight. */
   readonly hours: readonly number[];
   /** The number before a unit, such as the 3 in "3 days". */
@@ -197,12 +203,21 @@ function resolveHours(
 /** Returns the span that the words mean, even in the future, or undefined if it is ambiguous. */
 function resolveSpan(written: WrittenTime, now: Moment): TimeSpan | undefined {
   const nowMs = now.wallMs;
-  const { words, hours, count, isAgo } = written;
+  const { words, dates, hours, count, isAgo } = written;
   const periods = words.filter((word) => word in UNITS_MS || WEEKS.includes(word));
   const days = words.filter((word) => DAYS.includes(word));
   const parts = words.filter((word) => word in DAY_PARTS);
-  if (periods.length + days.length > 1 || parts.length > 1 || hours.some(Number.isNaN)) {
+  if (
+    periods.length + days.length + dates.length > 1 ||
+    parts.length > 1 ||
+    hours.some(Number.isNaN)
+  ) {
     return undefined;
+  }
+
+  const month = parsePeriod(dates[0] ?? "", now.zone, nowMs);
+  if (month !== undefined) {
+    return hours.length + parts.length > 0 ? undefined : spanUpTo(nowMs, month.fromMs, month.toMs);
   }
 
   const [word] = [...days, ...periods];
@@ -248,9 +263,11 @@ const LENGTH_MS_MAX = 366 * DAY_MS;
 /** Returns how many days ago the named day was, or undefined if no single day is named. */
 function daysBefore(
   word: TimeWord | undefined,
-  { count, isAgo }: WrittenTime,
+  { dates: [date], count, isAgo }: WrittenTime,
   { zone, wallMs }: Moment,
 ): number | undefined {
+  if (date) return (Date.parse(localTime(zone, wallMs).date) - Date.parse(date)) / DAY_MS;
+
   const weekday = (WEEKDAYS as readonly unknown[]).indexOf(word);
   // On a Monday, "Monday" means seven days ago.
   if (weekday >= 0) return (localDate(zone, wallMs).getUTCDay() - weekday + 7) % 7 || 7;

@@ -50,5 +50,5 @@ export function spanStart(tier: Tier, atMs: Millis): Millis {
   return Math.floor(atMs / spanMs) * spanMs;
 }
 
-/** Reports go back this far, so that a month can be compared with that of a year before. */
+/** Summaries of days are kept this long, so that a month can be compared with a year before. */
 export const REPORT_DAYS = 400;

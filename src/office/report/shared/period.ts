@@ -5,7 +5,7 @@ import type { Millis } from "#base/time/time";
 import { localTime, timeOnDay } from "#base/time/week";
 
 /** Matches "last-week", "this-month", "2026-W51" or "2026-12", for example. */
-export const PERIOD_PATTERN = "^((last|this)-(week|month)|20\\d\\d-W?\\d\\d)$";
+export const PERIOD_PATTERN = "^((last|this)-(week|month)|(19[7-9]|20\\d)\\d-W?\\d\\d)$";
 
 /** An ISO 8601 week or a calendar month. It begins and ends at local midnight. */
 export interface ReportPeriod {
