@@ -118,6 +118,7 @@ export class WirelessPublisher {
   /** The number of the last round. Clearing it makes a round begin within a second. */
   private round: number | undefined;
   private cancelRepeat: (() => void) | undefined;
+  private cancelStart: (() => void) | undefined;
   private isStarting = true;
   private isStopped = false;
 
@@ -144,7 +145,7 @@ export class WirelessPublisher {
     };
     updateListened();
 
-    this.context.timers.set(START_MS, () => (this.isStarting = false));
+    this.cancelStart = this.context.timers.set(START_MS, () => (this.isStarting = false));
     this.devices.onChange(updateListened);
     mesh.onEntries((entries) => {
       for (const { origin, key } of this.listened.size > 0 ? entries : []) {
@@ -161,6 +162,7 @@ export class WirelessPublisher {
 
   stop(): void {
     this.isStopped = true;
+    this.cancelStart?.();
     this.cancelRepeat?.();
   }
 
