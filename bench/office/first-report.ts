@@ -3,7 +3,6 @@ import { createHash } from "node:crypto";
 import { join } from "node:path";
 import type { Kind } from "#base/readings/kind";
 import { DAY_MS, MINUTE_MS } from "#base/time/time";
-import { HISTORY_BYTES_MAX } from "#office/history/history";
 import { bucketOf, toSteps } from "#office/history/storage/bucket";
 import { SqliteHistory } from "#office/history/storage/file-sqlite";
 import { encodeSegment, type SeriesName } from "#office/history/storage/segment";
@@ -77,12 +76,11 @@ export async function measureReport(pi: Pi, rooms: number): Promise<number> {
 
 /** Starts a Pi that has last month's minutes of these sensors in each room. */
 export async function startPiWithMonth(rooms: number, sensors = ONE_OF_EACH): Promise<Pi> {
-  const more = { history: { keep: "all" } };
-  const [pi] = await startPis(new RealOffice(), [{ name: "lab", more }]);
+  const [pi] = await startPis(new RealOffice(), [{ name: "lab" }]);
   await pi.end("SIGTERM");
 
   const path = join(pi.plan.data, "history.db");
-  const file = new SqliteHistory({ path, log: { write: () => {} }, bytesMax: HISTORY_BYTES_MAX });
+  const file = new SqliteHistory({ path, log: { write: () => {} } });
   let number = 1_000;
   for (let room = 0; room < rooms; room++) {
     for (const [at, kind] of sensors.entries()) {

@@ -4,7 +4,6 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { NodeId } from "#base/id";
 import { HOUR_MS } from "#base/time/time";
-import { HISTORY_BYTES_MAX } from "#office/history/history";
 import type { HistoryDocument } from "#office/history/schemas";
 import { SqliteHistory } from "#office/history/storage/file-sqlite";
 import { pastSeries } from "#test/office/control/stored-past";
@@ -73,7 +72,7 @@ async function pageBytes({ api }: Pi): Promise<number> {
 
 function storeYear({ plan }: Pi, origin: NodeId): void {
   const path = join(plan.data, "history.db");
-  const file = new SqliteHistory({ path, log: { write: () => {} }, bytesMax: HISTORY_BYTES_MAX });
+  const file = new SqliteHistory({ path, log: { write: () => {} } });
   const past = pastSeries(
     { number: 1_000, name: { origin, sensor: "air", kind: "temperature", room: "lab" } },
     (wallMs) => 21 + 2 * Math.sin(wallMs / (4 * HOUR_MS)),

@@ -152,16 +152,6 @@ const neighbours = v.pipe(
   rename({ update_interval: "updateIntervalMs" }),
 );
 
-const history = mapping({
-  keep: withDefault(
-    oneOf(["auto", "own", "all"]),
-    "auto",
-    "Which rooms this Pi keeps long-term averages for. With `auto`, it keeps them for its own " +
-      "room and some of the others. With `own`, it keeps them only for its own room. With `all`, " +
-      "it keeps them for every room.",
-  ),
-});
-
 const log = mapping({
   level: withDefault(
     oneOf(["debug", "info", "warn", "error"]),
@@ -187,7 +177,6 @@ export const fileSchema = mapping({
   mesh: withDefault(mesh, {}, "How the Pis find and reach each other."),
   api: withDefault(api, {}, "Where this Pi serves the dashboard and the HTTP API."),
   neighbours: withDefault(neighbours, {}, "How this Pi discovers the hosts on its network."),
-  history: withDefault(history, {}, "Which past readings this Pi stores."),
   accept_from: withDefault(
     list(subnet),
     [],

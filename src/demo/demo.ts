@@ -379,7 +379,6 @@ function writeConfig(
     api: { listen: `127.0.0.1:${apiPort}` },
     // The Pi only scans the simulated network, so no real packets are sent.
     neighbours: { scan: true, update_interval: "2s" },
-    history: { keep: "all" },
     log: { level: "warn" },
   };
   // JSON is YAML too.

@@ -16,7 +16,6 @@ import type { NodeId } from "#base/id";
 import { silentLog } from "#base/log";
 import { isBooleanKind } from "#base/readings/kind";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
-import { HISTORY_BYTES_MAX } from "#office/history/history";
 import { encodeJournal, type JournalReading } from "#office/history/readings";
 import { type Bucket, bucketOf, rollUp, toSteps } from "#office/history/storage/bucket";
 import type { NumberedSeries, SegmentRow } from "#office/history/storage/file-port";
@@ -105,7 +104,7 @@ export function writeSeries(
     }
   }
 
-  const file = new SqliteHistory({ path, log: silentLog, bytesMax: HISTORY_BYTES_MAX });
+  const file = new SqliteHistory({ path, log: silentLog });
   file.commit({ series, put: segments, journal: encodeJournal(journalReadings) });
   file.close();
 }

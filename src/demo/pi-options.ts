@@ -2,7 +2,6 @@
 // sensors and the demo's part of the API.
 
 import { type Clock, DAY_MS } from "#base/time/time";
-import type { Config } from "#config/config";
 import type { RunPorts } from "#daemon/start-node";
 import type { Hardware } from "#firmware-bridge/buses/hardware";
 import type { DemoChannel } from "./demo-channel.ts";
@@ -12,10 +11,10 @@ import { AIR_CONDITIONER, HEATER } from "./offices/small.ts";
 import { demoParameters } from "./overlay-parameters.ts";
 import { demoRadio } from "./radio.ts";
 
-/** Returns the adjusted configuration, and the ports (dependencies) to run the daemon with. */
-export function piOptions(demo: DemoChannel, config: Config, clock: Clock, board: Hardware) {
+/** Returns the ports (dependencies) to run the daemon with. */
+export function piOptions(demo: DemoChannel, clock: Clock, board: Hardware) {
   const { network } = demo;
-  const ports = {
+  return {
     parameters: demoParameters(network.piCount),
     // During a simulated network partition, `away` lists the Pis on the other side.
     isCutOff: (peer) => demo.away.includes(peer),
@@ -31,14 +30,11 @@ export function piOptions(demo: DemoChannel, config: Config, clock: Clock, board
       // The demo starts with a made-up past, and only then registers people's phones. Keep hosts
       // for at least a week, so that a phone that was last seen on Friday is still known by then.
       keepHostsMsMin: 7 * DAY_MS,
+      // The made-up past has up to two months of one-minute averages.
+      keepMinutesMsMin: 70 * DAY_MS,
       actuators: [HEATER.id, AIR_CONDITIONER.id],
     },
     moreFeatures: [demoFeature(demo)],
     writeFirstRows: (context) => rememberHosts(context, network),
   } satisfies Partial<RunPorts>;
-
-  // The demo comes with weeks of per-minute history, but only applies the office's settings after
-  // the Pi has started. Keep that history for 70 days, so that it isn't deleted in the meantime.
-  const history = { ...config.history, minutesMs: 70 * DAY_MS };
-  return { config: { ...config, history }, ports };
 }

@@ -160,6 +160,8 @@ interface SimulatedOffice {
   readonly machineIp: string;
   /** The minimum time for which hosts are kept, regardless of the settings. */
   readonly keepHostsMsMin: Millis;
+  /** The same for the history's one-minute averages. */
+  readonly keepMinutesMsMin: Millis;
   /** The ids of actuators whose real driver talks to a fake. */
   readonly actuators: readonly string[];
 }

@@ -50,7 +50,7 @@ const mistakes: readonly (readonly [text: string, ...says: RegExp[]])[] = [
   [
     "node: { name: a }\nrules: []\nhistory:\n  keep: all\n  hours: 5y",
     /^w\.yaml:2: The setting "rules" .* whole office, .* with "watercooler settings"/,
-    /^w\.yaml:5: The setting "history\.hours" applies to the whole office/,
+    /^w\.yaml:3: The setting "history" applies to the whole office/,
   ],
   [
     "node:\n  roooom:\nsensores:",

@@ -185,6 +185,7 @@ export function hostileEntries(
       { changes: [{ fromMs: now, json: pick(["1", "null", "[]", "{}"]) }] },
     ],
     history: [pick(["raw", "minutes", "hours"]), spans],
+    "older-history": [`hour/1/${id}`, spans],
     "removed-history": [`hours/${id}`, spans],
     actuator: [
       device,

@@ -8,12 +8,10 @@
 
 import { equalBytes, fromUtf8, utf8 } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
-import { atMost } from "#base/time/deadline";
-import { DAY_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import { DAY_MS, type Millis } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
 import type { Charts } from "./charts.ts";
 import type { CatchUp } from "./exchange/catch-up.ts";
-import type { Publisher } from "./exchange/publisher.ts";
 import { NO_ROOM } from "./readings.ts";
 import type { Recorder } from "./recorder.ts";
 import type { HistoryFile } from "./storage/file-port.ts";
@@ -28,17 +26,12 @@ import type { Tier } from "./storage/tiers.ts";
 const QUALITIES: readonly Tier[] = ["hour", "raw", "minute"];
 /** The quality of a day for which only hourly values exist. */
 export const ONLY_HOURS = QUALITIES.indexOf("hour") + 1;
-/** How long a fetched day is protected from deletion, so that a report has time to read it. */
-const READ_MS = 5 * MINUTE_MS;
-/** How long today's report waits for missed readings. */
-const OPEN_HOURS_MS_MAX = 10 * SECOND_MS;
 
 export class HistoryDays {
   constructor(
     private readonly context: FeatureContext,
     private readonly file: HistoryFile,
     private readonly recorder: Recorder,
-    private readonly publisher: Publisher,
     private readonly catchUp: CatchUp,
     /** Only reads the history that is stored on this node, so call `fetchDay` first. */
     readonly charts: Charts,
@@ -71,35 +64,15 @@ export class HistoryDays {
     return this.hasPublishedTier(pi, "minute", dayMs);
   }
 
-  /**
-   * Fetches a Pi's readings for a day, and returns the quality that this node now has. The day
-   * before is fetched too, because people who came then may still be in a room.
-   */
+  /** Returns the quality in which this node has a Pi's day. */
   async fetchDay(pi: NodeId, dayMs: Millis): Promise<number> {
-    this.recorder.load();
-    // Protect both days from the retention limits until another day is fetched, and postpone
-    // deletions for lack of space.
-    this.recorder.inUse = { fromMs: dayMs - DAY_MS, toMs: dayMs + DAY_MS };
-    this.recorder.space.spareFor(READ_MS);
-
-    const bestTiersFirst = QUALITIES.toReversed().filter((tier) =>
-      this.hasPublishedTier(pi, tier, dayMs),
-    );
-    for (const tier of bestTiersFirst) {
-      if (!(await this.catchUp.fetchRange(pi, tier, dayMs, dayMs + DAY_MS))) continue;
-      await this.catchUp.fetchRange(pi, tier, dayMs - DAY_MS, dayMs);
-      return QUALITIES.indexOf(tier) + 1;
-    }
-    return 0;
+    const isStored = (tier: Tier) => this.catchUp.hasRange(pi, tier, dayMs, dayMs + DAY_MS);
+    return QUALITIES.findLastIndex(isStored) + 1;
   }
 
   /** Fetches what this Pi missed of the hours that are still open, up to a time limit. */
-  async fetchOpenHours(): Promise<void> {
-    const { openHours } = this.catchUp;
-    const work = async () => {
-      for (const pi of [...openHours.origins()]) await openHours.fill(pi);
-    };
-    await atMost(this.context.timers, OPEN_HOURS_MS_MAX, work());
+  fetchOpenHours(): Promise<void> {
+    return this.catchUp.openHours.fillBefore(this.context.clock.wallMs());
   }
 
   /** Returns the saved summary of a day, or undefined if it is missing or damaged. */
@@ -121,6 +94,6 @@ export class HistoryDays {
   }
 
   private hasPublishedTier(pi: NodeId, tier: Tier, dayMs: Millis): boolean {
-    return this.publisher.publishedIn(pi, tier, dayMs, dayMs + DAY_MS).length > 0;
+    return this.catchUp.inventory.isPublished(pi, tier, dayMs, dayMs + DAY_MS);
   }
 }

@@ -12,7 +12,7 @@
 
 import type { Feature } from "#feature/feature";
 import { exclusionOperations } from "./exclusions/operations.ts";
-import { HISTORY_BYTES_MAX, History } from "./history.ts";
+import { History } from "./history.ts";
 import { importOperations } from "./imports/operations.ts";
 import { historyOperations } from "./operations.ts";
 import * as schemas from "./schemas.ts";
@@ -26,7 +26,7 @@ export const historyFeature: Feature<History> = {
   operations: [...historyOperations, ...exclusionOperations, ...importOperations],
   create(context) {
     const path = `${context.config.dataDir}/history.db`;
-    const file = new SqliteHistory({ path, log: context.log, bytesMax: HISTORY_BYTES_MAX });
+    const file = new SqliteHistory({ path, log: context.log });
     const history = new History(context, file);
     // Start before the mesh and stop after it, so that every entry is recorded and saved.
     return context.run(history, "before the mesh");

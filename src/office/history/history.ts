@@ -15,8 +15,7 @@ import { type Fault, fault, limitFault } from "#base/problems/fault";
 import { refusal } from "#base/problems/refusals";
 import type { Kind } from "#base/readings/kind";
 import type { Service } from "#base/service";
-import { atMost, pause } from "#base/time/deadline";
-import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import { pause } from "#base/time/deadline";
 import type { FeatureContext } from "#feature/feature";
 import { instant } from "#feature/fields";
 import { Refused } from "#feature/operation";
@@ -24,15 +23,15 @@ import type { Copyable } from "#mesh/store/port";
 import { mayReport } from "../devices/devices.ts";
 import { readingsIn, type StoredReading } from "../devices/stored-readings.ts";
 import { sampleTable, sharedSamplesTable } from "../devices/tables.ts";
-import { nodesFeature } from "../nodes/feature.ts";
 import { nodeName } from "../nodes/node-views.ts";
 import type { RoomRules } from "../rooms/combining-rules.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import type { ChartPoint, HistoryQuery, PastStep, Span, Subject } from "./charts.ts";
-import { Charts, subtractSpan, tiersFor } from "./charts.ts";
+import { Charts } from "./charts.ts";
 import { HistoryDays } from "./days.ts";
-import { CatchUp } from "./exchange/catch-up.ts";
+import { CatchUp, type Gap } from "./exchange/catch-up.ts";
+import { Inventory } from "./exchange/inventory.ts";
 import { Publisher } from "./exchange/publisher.ts";
 import { SegmentServer } from "./exchange/segment-server.ts";
 import { excludedSpans } from "./exclusions/excluded-spans.ts";
@@ -42,19 +41,16 @@ import { CHECK_MS, FLUSH_MS, Recorder } from "./recorder.ts";
 import type { HistorySpaceDocument, SegmentDocument } from "./schemas.ts";
 import { Slices } from "./slices.ts";
 import type { HistoryFile } from "./storage/file-port.ts";
-import { Retention } from "./storage/retention.ts";
+import { retentionOf } from "./storage/retention.ts";
 import type { SeriesName } from "./storage/segment.ts";
 import { SegmentStore } from "./storage/segment-store.ts";
 import type { HistoryLimit } from "./storage/series-index.ts";
-import { PLANS, TIERS } from "./storage/tiers.ts";
-import { exclusionTable, importTable } from "./tables.ts";
+import { TIERS } from "./storage/tiers.ts";
+import { importTable } from "./tables.ts";
 
-/** The maximum size of the history file. In a measurement, it held two years of 300 series. */
-export const HISTORY_BYTES_MAX = 512 * 1024 * 1024;
-/** How long a chart waits for missing readings from peers. */
-const FETCH_MS_MAX = 3 * SECOND_MS;
-/** How long fetched readings are protected from deletion, to cover fetching and drawing. */
-const KEEP_FETCHED_MS = 3 * FETCH_MS_MAX;
+const ALL_TIME: Span = [0, Number.MAX_SAFE_INTEGER];
+/** The progress only counts closed spans, so it stays here while imports or open hours arrive. */
+const PROGRESS_MAX = 0.99;
 
 /** The name under which each limit is reported. */
 const LIMIT_NAMES = {
@@ -67,6 +63,8 @@ const LIMIT_NAMES = {
 /** A chart. Steps without any reading are left out. */
 export interface HistoryView extends HistoryQuery {
   readonly points: readonly ChartPoint[];
+  /** See `History.isComplete`. */
+  readonly complete: boolean;
 }
 
 /** Stores the readings of all nodes and fetches missed ones from peers. */
@@ -82,26 +80,26 @@ export class History implements Service {
   private readonly closed = new Set<NodeId>();
   /** Resolves when the last chart in the queue has been drawn, or has failed. */
   private lastChart: Promise<void> = Promise.resolve();
+  private readonly segmentStore: SegmentStore;
+  /** Changes whenever damage to the file has cost stored readings. */
+  private knownDamage: string | undefined;
+  private hasAddedStored = false;
   private isStopped = false;
 
   constructor(
     private readonly context: FeatureContext,
     private readonly file: HistoryFile & Copyable & { exists(): boolean },
   ) {
-    const { self, replica, clock, timers, hash, config, use } = context;
+    const { self, replica, clock, timers, hash, simulation, use } = context;
     const segments = new SegmentStore(file, hash);
+    this.segmentStore = segments;
     this.slices = new Slices(clock, timers);
 
-    const retention = new Retention({
-      self,
-      hash,
-      naming: use(nodesFeature).naming,
-      // This is a getter, because the settings can change at any time.
-      get settings() {
-        return { ...use(settingsFeature).now.history, ...config.history };
-      },
-      nodes: () => [...replica.origins()].map(({ origin }) => origin),
-    });
+    const retention = () => {
+      const times = use(settingsFeature).now.history;
+      const minutesMs = Math.max(times.minutesMs, simulation?.keepMinutesMsMin ?? 0);
+      return retentionOf({ ...times, minutesMs });
+    };
 
     this.recorder = new Recorder({
       self,
@@ -109,7 +107,7 @@ export class History implements Service {
       segments,
       slices: this.slices,
       clock,
-      retention: (series) => retention.limitsOf(series),
+      retention,
       isAwaited: (span) => this.catchUp.isAwaited(span),
       onSealed: (tier, startMs) => this.publisher.add(tier, startMs),
       onReopened: (tier, startMs) => this.catchUp.noteReopened(tier, startMs),
@@ -132,8 +130,9 @@ export class History implements Service {
 
     const { recorder } = this;
     const segmentServer = new SegmentServer(recorder.index, file, segments, hash);
-    this.publisher = new Publisher(context, segmentServer);
-    this.catchUp = new CatchUp(context, recorder, retention, segmentServer, this.publisher);
+    this.publisher = new Publisher(context, segmentServer, retention);
+    const inventory = new Inventory(context, recorder, segmentServer, this.publisher, retention);
+    this.catchUp = new CatchUp(context, recorder, segmentServer, inventory);
     this.imports = new Imports(context, file, this.catchUp.requests);
 
     const isRemoved = (node: NodeId, sensor: string) =>
@@ -167,14 +166,7 @@ export class History implements Service {
       yieldToEventLoop,
       excluded,
     );
-    this.days = new HistoryDays(
-      context,
-      file,
-      recorder,
-      this.publisher,
-      this.catchUp,
-      unadjustedCharts,
-    );
+    this.days = new HistoryDays(context, file, recorder, this.catchUp, unadjustedCharts);
   }
 
   start(): void {
@@ -182,7 +174,6 @@ export class History implements Service {
     // Read the journal before the mesh starts. On a slow Pi, this can take so long that connected
     // neighbours would consider the Pi offline.
     if (this.file.exists()) this.recorder.load();
-    this.catchUp.start();
     this.catchUp.openHours.start();
 
     mesh.onEntries((entries) => {
@@ -209,10 +200,45 @@ export class History implements Service {
     return this.file.copyTo(path);
   }
 
-  /** Returns a chart, after waiting briefly for peers to send the readings that this Pi lacks. */
+  /**
+   * Whether this Pi has all of the office's readings of a period. Call `fetchOpenHours` first, and
+   * read the history afterwards, because readings can arrive in the meantime.
+   */
+  isComplete(span = ALL_TIME): boolean {
+    return this.findGaps(span).length === 0;
+  }
+
+  /**
+   * Whether readings of a period are on their way. A period can also be incomplete without that, if
+   * only an offline Pi has its readings, or if this Pi has no space for them.
+   */
+  isFetching(span = ALL_TIME): boolean {
+    return this.findGaps(span).includes("fetching");
+  }
+
+  /** Returns how much of the history this Pi has, from 0 to 0.99, or null if it isn't fetching. */
+  progress(): number | null {
+    if (!this.isFetching()) return null;
+    return Math.min(PROGRESS_MAX, Math.floor(100 * this.catchUp.inventory.settledShare()) / 100);
+  }
+
+  /**
+   * Waits up to a second for the readings that this Pi may have missed in the current hour. It
+   * never waits for a period that ends before that hour.
+   */
+  fetchOpenHours(query: Partial<HistoryQuery> & Pick<HistoryQuery, "toMs">): Promise<void> {
+    const { kind, toMs } = query;
+    const series = kind === undefined ? [] : this.charts.seriesOf({ ...query, kind });
+    // If no series is known, this Pi may have missed all of its readings, so all origins are tried.
+    const origins = series.map(({ name }) => name.origin);
+    return this.catchUp.openHours.fillBefore(toMs, origins);
+  }
+
+  /** Returns a chart of the readings that this Pi has. */
   async chart(query: HistoryQuery): Promise<HistoryView> {
     this.recorder.load();
-    await this.fetchMissing(query);
+    await this.fetchOpenHours(query);
+    const complete = this.isComplete([query.fromMs, query.toMs]);
 
     // Draw charts one at a time. A question can request dozens at once, and advancing all of them
     // in each turn of the event loop would delay the control of actuators.
@@ -221,7 +247,7 @@ export class History implements Service {
       () => {},
       () => {},
     );
-    return { ...query, points: await points };
+    return { ...query, points: await points, complete };
   }
 
   /** Returns the sorted keys of all rooms with a history of this kind, including former rooms. */
@@ -234,18 +260,18 @@ export class History implements Service {
 
   /**
    * Calls `onRoom` for each room that has points, and lets other work run in between. Returns
-   * false if other Pis have not sent their readings in time.
+   * whether the period is complete.
    */
   async drawRooms(
     query: HistoryQuery,
     rooms: readonly string[],
     onRoom: (room: string, points: readonly ChartPoint[]) => void,
   ): Promise<boolean> {
-    const isComplete = (await this.fetchMissing(query)) && !this.imports.isCopying;
+    await this.fetchOpenHours(query);
+    const isComplete = this.isComplete([query.fromMs, query.toMs]);
     for (const room of rooms) {
       await pause(this.context.timers, 0);
       if (this.isStopped) throw new Refused(503, refusal("pi-stopping"));
-      this.keepFetched();
       const points = await this.charts.draw({ ...query, room });
       if (points.length > 0) onRoom(room, points);
     }
@@ -259,8 +285,7 @@ export class History implements Service {
    */
   async *finest(subjects: readonly Subject[], [fromMs, toMs]: Span): AsyncGenerator<PastStep[]> {
     this.recorder.load();
-    for (const subject of subjects)
-      await this.fetchMissing({ ...subject, fromMs, toMs, stepMs: MINUTE_MS });
+    for (const subject of subjects) await this.fetchOpenHours({ ...subject, toMs });
     yield* this.charts.finest(subjects, [fromMs, toMs]);
   }
 
@@ -292,7 +317,7 @@ export class History implements Service {
       .map(({ value }) => instant(value.fromMs));
     // These timestamps sort by time, so the first is the oldest.
     const [since = null] = imported.concat(document.since ?? []).sort();
-    return { ...document, since };
+    return { ...document, since, complete: this.isComplete(), progress: this.progress() };
   }
 
   faults(): readonly Fault[] {
@@ -305,16 +330,25 @@ export class History implements Service {
   }
 
   private check(): void {
-    const { counters, overlay } = this.context;
+    const { counters } = this.context;
     this.closeRemoved();
+    this.checkDamage();
+    this.catchUp.inventory.refresh();
     this.recorder.check();
     this.publisher.publish();
     this.imports.check();
 
-    if (overlay.membership.views.active.size === 0) return;
-    this.catchUp.run().catch((error: unknown) => {
-      counters.warn("can't fetch past readings", String(error));
-    });
+    // Wait for the office's retention, and for our own hashes in case a power cut has lost them.
+    if (!this.hasAddedStored && !this.catchUp.isSynchronising()) {
+      this.hasAddedStored = true;
+      this.slices.run(this.publisher.addStored());
+    }
+
+    Promise.all([this.catchUp.openHours.fillUrgent(), this.catchUp.run()]).catch(
+      (error: unknown) => {
+        counters.warn("can't fetch past readings", String(error));
+      },
+    );
   }
 
   /**
@@ -323,86 +357,24 @@ export class History implements Service {
    */
   private closeRemoved(): void {
     const removed = this.context.replica.retiredNodes().filter((id) => !this.closed.has(id));
-    // This node may now have to store readings that the removed node stored.
-    if (removed.length > 0) this.catchUp.start();
-
     for (const origin of removed) {
       this.closed.add(origin);
+      this.catchUp.inventory.noteChanged(origin);
       // No more readings will come, so all hours are over. Peers may have some that we missed.
       this.recorder.noteClosed(origin, Number.MAX_SAFE_INTEGER);
       this.catchUp.openHours.suspect(origin);
     }
   }
 
-  /** Fetches the readings that this Pi lacks for a chart. Returns false if that times out. */
-  async fetchMissing(query: HistoryQuery): Promise<boolean> {
-    const { fromMs, toMs, stepMs } = query;
-    const { timers } = this.context;
-    this.keepFetched();
-
-    let isDone = false;
-    let hasStoppedWaiting = false;
-    const origins = new Set(this.charts.seriesOf(query).map(({ name }) => name.origin));
-    const work = async () => {
-      // If no series is known, this Pi may have missed all of its readings, so try every origin
-      // whose readings have gaps.
-      for (const origin of origins.size > 0 ? origins : [...this.catchUp.openHours.origins()]) {
-        if (hasStoppedWaiting) return;
-        // The origin's clock may be wrong, so convert the period to its time.
-        for (const window of this.recorder.clocks.windows(origin, fromMs, toMs)) {
-          await this.catchUp.fetchOpen(origin, window.toMs);
-          await this.fetchBestTiers(origin, [window.fromMs, window.toMs], stepMs);
-          await this.fetchEdges(origin, query, window.shiftMs);
-        }
-        if (origins.size > 1) await pause(timers, 0);
-      }
-      isDone = true;
-    };
-
-    await atMost(timers, FETCH_MS_MAX, work());
-    hasStoppedWaiting = true;
-    return isDone;
+  /** After damage to the file, looks for everything that has to be fetched again. */
+  private checkDamage(): void {
+    const damage = `${this.segmentStore.damagedCount} ${this.file.state().movedAside}`;
+    if (damage !== (this.knownDamage ?? damage)) this.catchUp.inventory.reset();
+    this.knownDamage = damage;
   }
 
-  /**
-   * Fetches a period from the tier that suits the step best, and tries the other tiers only for the
-   * remaining gaps. A chart reads just one tier for any point in time.
-   */
-  private async fetchBestTiers(origin: NodeId, span: Span, stepMs: Millis): Promise<void> {
-    let missing: readonly Span[] = [span];
-    for (const tier of tiersFor(stepMs)) {
-      const gaps = missing;
-      for (const gap of gaps) {
-        if (!(await this.catchUp.fetchRange(origin, tier, ...gap))) continue;
-        for (const { startMs } of this.publisher.publishedIn(origin, tier, ...gap))
-          missing = subtractSpan(missing, [startMs, startMs + PLANS[tier].spanMs]);
-      }
-    }
-  }
-
-  /**
-   * Fetches the finer tiers of the hours and minutes in which an exclusion begins or ends. If
-   * readings are marked as wrong from 10:20, for example, the chart needs that hour's minutes in
-   * order to keep the first 20.
-   */
-  private async fetchEdges(origin: NodeId, query: HistoryQuery, shiftMs: Millis): Promise<void> {
-    const { charts, context } = this;
-    if (exclusionTable.rows(context.replica).length === 0) return;
-
-    const edges = charts
-      .seriesOf(query)
-      .flatMap(({ name }) => (name.origin === origin ? charts.excluded(name).flat() : []))
-      .filter((atMs) => atMs > query.fromMs - HOUR_MS && atMs < query.toMs + HOUR_MS)
-      .map((atMs) => atMs - shiftMs);
-    for (const atMs of new Set(edges)) {
-      if (atMs % HOUR_MS !== 0) await this.fetchBestTiers(origin, [atMs, atMs + 1], MINUTE_MS);
-      if (atMs % MINUTE_MS !== 0) await this.catchUp.fetchRange(origin, "raw", atMs, atMs + 1);
-    }
-  }
-
-  /** Postpones deletions, so that a chart can read fetched data that this Pi doesn't keep. */
-  private keepFetched(): void {
-    this.recorder.keepUntilMs = this.context.clock.monotonicMs() + KEEP_FETCHED_MS;
-    this.recorder.space.spareFor(KEEP_FETCHED_MS);
+  private findGaps(span: Span): readonly Gap[] {
+    this.checkDamage();
+    return [this.catchUp, this.imports].flatMap((part) => part.findGap(span) ?? []);
   }
 }

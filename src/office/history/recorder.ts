@@ -15,8 +15,7 @@
 // jobs are generators, which `Slices` can pause at each `yield`.
 //
 // A stored segment's `seal` is "sealed" once it is known to be complete, and "open" until then. It
-// is "early" for a roll-up that was made ahead of time to free space. A "holder" is a node that
-// keeps a series' roll-ups for a long time.
+// is "early" for a roll-up that was made ahead of time to free space.
 
 import type { NodeId } from "#base/id";
 import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
@@ -26,7 +25,7 @@ import { OriginClocks } from "./origin-clocks.ts";
 import { encodeJournal, JournalBlock, newReadings } from "./readings.ts";
 import type { Slices, Steps } from "./slices.ts";
 import type { HistoryFile, SegmentId, SegmentRow } from "./storage/file-port.ts";
-import type { RetentionLimits } from "./storage/retention.ts";
+import type { Retention } from "./storage/retention.ts";
 import type { Segment, SeriesName } from "./storage/segment.ts";
 import type { SegmentStore } from "./storage/segment-store.ts";
 import { type HistoryLimit, SeriesIndex, type SeriesState } from "./storage/series-index.ts";
@@ -67,7 +66,7 @@ export interface RecorderParts {
   readonly segments: SegmentStore;
   readonly slices: Slices;
   readonly clock: Clock;
-  retention(series: SeriesName): RetentionLimits;
+  retention(): Retention;
   /** Whether peers may still send the span, or one that it is rolled up from. */
   isAwaited(span: SpanId): boolean;
   /** Called when one of this node's own spans has been closed, so its hash can be published. */
@@ -91,10 +90,6 @@ export class Recorder {
   readonly clocks = new OriginClocks();
   /** Deletes old spans early when disk space runs short, and remembers which ones. */
   readonly space: Space;
-  /** Until this monotonic time, segments that were fetched for a chart aren't trimmed. */
-  keepUntilMs: Millis = 0;
-  /** The period that a report is reading. Its segments aren't trimmed, however old they are. */
-  inUse = { fromMs: 0, toMs: 0 };
   /** The latest known time on each origin's clock. */
   private readonly latest = new Map<NodeId, Millis>();
   /** The readings that arrived since the last flush. */
@@ -276,14 +271,11 @@ export class Recorder {
    * if an older segment still exists, or if the limit hasn't been reached.
    */
   private hasAllSince(series: number, tier: Tier, startMs: Millis): boolean {
-    const name = this.index.get(series)?.name;
-    if (name === undefined) return false;
-
     const { file, retention } = this.parts;
     const heads = file.heads({ series, tier, fromMs: 0, toMs: Number.MAX_SAFE_INTEGER });
     const [oldest] = heads;
     const hasOlder = oldest !== undefined && oldest.startMs < startMs;
-    return hasOlder || heads.length < retention(name).keepMax[tier];
+    return hasOlder || heads.length < retention()[tier];
   }
 
   private *runChecks(): Steps {
@@ -394,10 +386,8 @@ export class Recorder {
   /** Yields a series' new roll-ups. In between, it yields undefined to let the caller pause. */
   private *createRollUps(state: SeriesState): IterableIterator<SegmentRow | undefined> {
     const { file, segments } = this.parts;
-    const { keepMax } = this.parts.retention(state.name);
     let hasNew = false;
     for (const tier of TIERS) {
-      if (keepMax[tier] === 0) continue;
       for (const startMs of file.unrolled(state.number, tier)) {
         if (!this.isFinished(state, startMs + PLANS[tier].spanMs, ROLL_UP_DELAY_MS)) continue;
         // The remainder of a partly deleted day must not be published as the whole day.
@@ -425,25 +415,11 @@ export class Recorder {
   }
 
   /** Returns the segments of a series that exceed its retention limits and can be deleted now. */
-  private findSurplus(state: SeriesState): readonly SegmentId[] {
-    const { keepMax, role } = this.parts.retention(state.name);
-    const { number: series } = state;
-    const isKept = role === "other" && this.parts.clock.monotonicMs() < this.keepUntilMs;
-    if (isKept) {
-      // A chart may still need what was fetched for it, so try again at a later check.
-      this.dueSeries.add(series);
-      return [];
-    }
-
-    return TIERS.flatMap((tier) => {
-      // Segments that haven't been rolled up yet are exempt from deletion, unless this node doesn't
-      // keep the coarser tier.
-      const exempt = tier === "raw" || role === "holder" ? "unrolled" : "none";
-      const starts = this.parts.file.surplus(series, tier, keepMax[tier], exempt);
-      const { fromMs, toMs } = this.inUse;
-      const unused = starts.filter((atMs) => atMs >= toMs || atMs + PLANS[tier].spanMs <= fromMs);
-      return unused.map((startMs) => ({ series, tier, startMs }));
-    });
+  private findSurplus({ number: series }: SeriesState): readonly SegmentId[] {
+    const { file, retention } = this.parts;
+    return TIERS.flatMap((tier) =>
+      file.surplus(series, tier, retention()[tier]).map((startMs) => ({ series, tier, startMs })),
+    );
   }
 
   /** Deletes series that have ended, oldest first, while there are nearly too many series. */

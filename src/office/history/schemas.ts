@@ -88,10 +88,17 @@ export const historySpaceSchema = v.object({
     v.nullable(time),
     "Before this time, only hourly averages are available.",
   ),
+  complete: described(v.boolean(), "Whether this Pi has the whole history of the office."),
+  progress: described(
+    v.nullable(v.number()),
+    "How much of the history this Pi has, from 0 to 1, while it is fetching the rest from other " +
+      "Pis. Otherwise, this is null.",
+  ),
   used_bytes: v.number(),
   max_bytes: described(
     v.number(),
-    "The storage limit for the history. It is 512 MiB, or less if the SD card is nearly full.",
+    "The storage limit for the history. It is about half of the space that other files leave " +
+      "on the SD card, but at least 512 MiB if the card has room for that.",
   ),
   outlook: described(
     word(["unknown", "enough", "filling", "full"]),

@@ -8,7 +8,7 @@ import type { Timers } from "#base/time/timers";
 export type Steps = Generator<void, void, void>;
 
 /** A slice ends after the step that exceeds this time. On a Pi, a step takes a few ms. */
-const SLICE_MS_MAX = 4;
+export const SLICE_MS_MAX = 4;
 /** The pause between two slices, in which the node does its other work. */
 const PAUSE_MS = 5;
 

@@ -17,7 +17,7 @@ import { WALL_MS_MAX } from "#base/time/time";
 import { EXAMPLE_KEY } from "#feature/fields";
 import type { Entry } from "#mesh/protocol/replica/entry";
 import type { Replica } from "#mesh/protocol/replica/replica";
-import { keyOfParts, nodeKey, textKey, wordKey } from "#mesh/tables/keys";
+import { keyOfParts, nodeKey, numberKey, textKey, wordKey } from "#mesh/tables/keys";
 import { lwwMap } from "#mesh/tables/lww-map";
 import { singleWriterTable } from "#mesh/tables/single-writer-table";
 import type { ToWrite } from "#mesh/tables/table";
@@ -27,7 +27,8 @@ import { EXCLUSION_NOTE_LENGTH_MAX } from "./shared/exclusion-note.ts";
 import { IMPORT_NAME_LENGTH_MAX } from "./shared/import-limits.ts";
 import { TIERS, type Tier } from "./storage/tiers.ts";
 
-const SPANS_MAX = 128;
+/** The most spans in one row. Version 0.6.0 rejects longer lists. */
+export const SPANS_MAX = 128;
 const span = record({ index: uint(1), hash: bytes(2, HASH_BYTES, HASH_BYTES) });
 const spansRecord = record({ closed: many(nested(1, span), SPANS_MAX) });
 
@@ -37,6 +38,19 @@ export const historyTable = singleWriterTable({
   key: wordKey<Tier>(TIERS),
   record: spansRecord,
   kept: copyRemovedHashes,
+  isKeptEncoded: true,
+});
+
+/**
+ * The hashes that are too old for `historyTable`, if the retention is longer than the default. A
+ * span is on the page `index / SPANS_MAX`, so most pages never change.
+ */
+export const olderHistoryTable = singleWriterTable({
+  name: "older-history",
+  key: keyOfParts({ tier: wordKey<Tier>(TIERS), page: numberKey(), node: nodeKey }),
+  record: spansRecord,
+  kept: copyRemovedHashes,
+  isKeptEncoded: true,
 });
 
 /** The hashes that a removed Pi had published. Any Pi can hold a copy. */
@@ -45,6 +59,7 @@ export const removedHistoryTable = singleWriterTable({
   key: keyOfParts({ tier: wordKey<Tier>(TIERS), node: nodeKey }),
   record: spansRecord,
   kept: copyRemovedHashes,
+  isKeptEncoded: true,
 });
 
 /**
@@ -141,6 +156,7 @@ export const importTable = lwwMap({
 export const HISTORY_TABLES = [
   importTable,
   historyTable,
+  olderHistoryTable,
   removedHistoryTable,
   lastHistoryTable,
   exclusionTable,
@@ -152,7 +168,7 @@ export const HISTORY_TABLES = [
  */
 function copyRemovedHashes(replica: Replica, self: NodeId, removed: readonly Entry[]): ToWrite[] {
   return removed.flatMap(({ origin, key: from, value }) => {
-    // The Pi's own hashes move to `removedHistoryTable`. Its copies of other hashes keep their key.
+    // The rows of `historyTable` move to `removedHistoryTable`. The other keys already name a Pi.
     const tier = historyTable.keyOf(from);
     const key = tier === undefined ? from : removedHistoryTable.entryKey({ tier, node: origin });
     const copies = [...replica.origins()].flatMap(({ held }) => held.get(key)?.entry.value ?? []);

@@ -110,7 +110,7 @@ async function readMinutes({ context, terms, cache }: Sources, room: string, [fr
   // Fetch any readings that this Pi lacks from the other Pis. Start `BEFORE_MS` earlier, because
   // people who arrived then may still be in the room.
   const axis = { fromMs: fromMs - BEFORE_MS, toMs, stepMs: MINUTE_MS };
-  await Promise.all(recorded.map((kind) => history.fetchMissing({ ...axis, room, kind })));
+  await Promise.all(recorded.map((kind) => history.fetchOpenHours({ ...axis, room, kind })));
 
   const flags: Stretch<number>[] = [];
   const targets: Stretch<number>[] = [];

@@ -59,7 +59,7 @@ test("a request that is too large is refused, with a suggested step that works",
 
 test("readings that other Pis have not sent yet are not left out silently", async (t) => {
   const { office, ask, played } = await twoRooms(t);
-  t.mock.method(CatchUp.prototype, "fetchOpen", () => new Promise(() => {}));
+  t.mock.method(CatchUp.prototype, "findGap", () => "fetching");
   assert.equal((await office.wait(ask())).complete, false);
   await assert.rejects(played("motion", { lab: "Lab" }), /still fetching/);
 });

@@ -15,7 +15,7 @@ import { limitFaultsOf } from "../../support/problems.ts";
 
 async function threePis(context: TestContext) {
   const office = new MemoryOffice(context);
-  const add = (room: string) => office.add(`${room}-pi`, room, "history: { keep: own }");
+  const add = (room: string) => office.add(`${room}-pi`, room);
   const lab = await add("lab");
   const hall = await add("hall");
   const attic = await add("attic");

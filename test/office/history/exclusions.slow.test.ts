@@ -79,7 +79,7 @@ test("an exclusion spares other sensors and kinds, and removes a meter's increas
 test("an exclusion removes a wrong value from hourly means and saved days, but little else", async (t) => {
   const office = new MemoryOffice(t);
   const lab = await office.add("lab-pi", "lab");
-  const hall = await office.add("hall-pi", "hall", "history: { keep: own }");
+  const hall = await office.add("hall-pi", "hall");
   await lab.setOffice({ week: ALL_HOURS, history: { raw: "2h" } });
   await office.run(5 * SECOND_MS);
 

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
+import type { CatchUp } from "#office/history/exchange/catch-up";
 import { HistoryRequests } from "#office/history/exchange/requests";
 import { historyFeature } from "#office/history/feature";
 import type { HistoryBatch } from "#office/history/storage/file-port";
@@ -24,8 +25,7 @@ test("Pis with a full history keep four days and their report, and don't refetch
     const gone = dropped.get(this) ?? new Set();
     const keysOf = (rows: HistoryBatch["drop"] = []) =>
       rows.map(({ series, tier, startMs }) => `${series} ${tier} ${startMs}`);
-    const isHolder = !JSON.stringify(this, ["parts", "path"]).includes("attic");
-    if (isHolder) fetchedBack += keysOf(batch.put).filter((key) => gone.has(key)).length;
+    fetchedBack += keysOf(batch.put).filter((key) => gone.has(key)).length;
     if (batch.deleted !== undefined) for (const key of keysOf(batch.drop)) gone.add(key);
     dropped.set(this, gone);
     return commit.call(this, batch);
@@ -35,8 +35,7 @@ test("Pis with a full history keep four days and their report, and don't refetch
   const office = new MemoryOffice(t);
   const lab = await office.add("lab-pi", "lab");
   const den = await office.add("den-pi", "den");
-  // This Pi doesn't keep the other Pis' old data, so its charts do have to refetch deleted data.
-  const attic = await office.add("attic-pi", "attic", "history: { keep: own }");
+  const attic = await office.add("attic-pi", "attic");
   const roomy = await office.add("roomy-pi", "hall");
   await office.run(5 * SECOND_MS);
 
@@ -51,10 +50,9 @@ test("Pis with a full history keep four days and their report, and don't refetch
   // Each Pi examines all published spans again, as after a restart.
   for (const pi of office.pis) {
     const { catchUp } = pi.use(historyFeature) as unknown as {
-      catchUp: { complete: Map<string, string>; start(): void };
+      catchUp: CatchUp;
     };
-    catchUp.complete.clear();
-    catchUp.start();
+    catchUp.inventory.reset();
   }
   await office.run(2 * MINUTE_MS);
   assert.equal(mock.callCount(), 0);

@@ -78,7 +78,7 @@ export class HistoryFixture {
       segments,
       clock: this.clock,
       slices: new Slices(this.clock, timers),
-      retention: () => ({ keepMax: { raw: 48, minute: 30, hour: 73 }, role: "holder" }),
+      retention: () => ({ raw: 48, minute: 30, hour: 73 }),
       isAwaited: () => false,
       onReopened: () => {},
       onSealed: (tier) => void this.sealed.push(tier),

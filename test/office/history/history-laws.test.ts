@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { createHash } from "node:crypto";
 import test from "node:test";
 import fc from "fast-check";
 import { toHex } from "#base/bytes/bytes";
@@ -10,12 +9,6 @@ import { decodeHistoryMessage, encodeHistoryMessage } from "#office/history/exch
 import { fromPublished, PUBLISHED_MAX, toPublished } from "#office/history/exchange/publisher";
 import { decodeJournal, encodeJournal, OpenHour } from "#office/history/readings";
 import { type Bucket, bucketOf, mergeReadings, rollUp } from "#office/history/storage/bucket";
-import {
-  COPIES,
-  holdersOf,
-  Retention,
-  type RetentionParts,
-} from "#office/history/storage/retention";
 import { decodeSegment, encodeSegment, type Segment } from "#office/history/storage/segment";
 import { PLANS, type Tier } from "#office/history/storage/tiers";
 import { historyTable } from "#office/history/tables";
@@ -152,50 +145,7 @@ test("subtracting a span keeps exactly the times outside it", () => {
   );
 });
 
-const ids = fc.uniqueArray(fc.nat(255), { minLength: 1, maxLength: 20 });
-const idOf = (number: number) => nodeIdOfKey(new Uint8Array(32).fill(number));
-const sha256 = (bytes: Uint8Array) => new Uint8Array(createHash("sha256").update(bytes).digest());
 const hashes = fc.array(fc.uint8Array({ minLength: 32, maxLength: 32 }), { maxLength: 8 });
-
-test("all nodes choose the same three holders, and losing a node doesn't displace the others", () => {
-  fc.assert(
-    fc.property(ids, fc.nat(255), fc.nat(), (numbers, originNumber, pick) => {
-      const nodes = numbers.map(idOf);
-      const origin = idOf(originNumber);
-      const chosen = holdersOf(origin, nodes, sha256);
-      const others = nodes.filter((node) => node !== origin);
-      assert.equal(chosen.length, Math.min(COPIES, others.length));
-      assert.ok(!chosen.includes(origin));
-      assert.deepEqual(holdersOf(origin, [...nodes].reverse(), sha256), chosen);
-
-      const gone = nodes[pick % nodes.length];
-      const after = holdersOf(
-        origin,
-        nodes.filter((node) => node !== gone),
-        sha256,
-      );
-      for (const node of chosen) if (node !== gone) assert.ok(after.includes(node));
-    }),
-  );
-});
-
-test("an origin's holders are cached until the set of nodes changes", () => {
-  let nodes = [1, 2, 3, 4, 5, 6].map(idOf);
-  let count = 0;
-  const hash = (bytes: Uint8Array) => {
-    count += 1;
-    return sha256(bytes);
-  };
-  const parts: Partial<RetentionParts> = { hash, nodes: () => [...nodes] };
-  const retention = new Retention(parts as RetentionParts);
-
-  const [first] = retention.holdersOf(idOf(1));
-  retention.holdersOf(idOf(1));
-  assert.equal(count, 5);
-
-  nodes = nodes.map((node) => (node === first ? idOf(7) : node));
-  assert.deepEqual(retention.holdersOf(idOf(1)), holdersOf(idOf(1), nodes, sha256));
-});
 
 test("an open hour returns its readings unchanged, whatever timestamps a peer gave them", () => {
   const shift = fc.constantFrom(0, Number.MAX_SAFE_INTEGER - 2 * START_MS);

@@ -54,8 +54,7 @@ async function hashes(node: TimedNode, room: string): Promise<readonly string[]>
 }
 
 test("a node that was off for a day shows the same charts as its peers", async (context) => {
-  const more = { history: { keep: "all" } };
-  const nodes = await timedOffice(context, ["lab", "hall", "attic"], more);
+  const nodes = await timedOffice(context, ["lab", "hall", "attic"]);
   const [lab, hall, attic] = nodes as [TimedNode, TimedNode, TimedNode];
   await Promise.all(nodes.map((node) => node.startAt(START_MS)));
   const knows = async (node: TimedNode) => (await node.get<unknown[]>("/v1/nodes"))?.length === 3;

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { HOUR_MS } from "#base/time/time";
-import { Publisher, toPublished } from "#office/history/exchange/publisher";
+import { PUBLISHED_MAX, Publisher, toPublished } from "#office/history/exchange/publisher";
 import type { SegmentServer } from "#office/history/exchange/segment-server";
 import { historyTable } from "#office/history/tables";
 import type { MemoryPi } from "../../support/memory-office.ts";
@@ -12,7 +12,7 @@ const hashes = (fill: number) =>
 
 /** Returns the first byte of each hash that a Pi trusts for another Pi's history. */
 function trustedHashes({ context }: MemoryPi, about: MemoryPi) {
-  const publisher = new Publisher(context, {} as SegmentServer);
+  const publisher = new Publisher(context, {} as SegmentServer, () => PUBLISHED_MAX);
   return publisher.publishedBy(about.host.id, "raw").map(({ hash }) => hash[0]);
 }
 

@@ -3,11 +3,6 @@
 import { homedir, hostname } from "node:os";
 import { loadConfig } from "#config/load";
 import { startNode } from "#daemon/start-node";
-import { Reports } from "#office/report/reports";
-
-// Preparing reports in the background fetches old days of other nodes, and keeps the last two. The
-// tests could not tell those from the copies that a node is meant to store.
-Reports.prototype.start = () => {};
 
 const [, , explicitPath = "", wall = "0"] = process.argv;
 let wallMs = Number(wall);

@@ -47,9 +47,9 @@ export class TimedNode extends NodeProcess {
 }
 
 /** Starts real nodes of one mesh whose clocks the test sets, and removes them when it ends. */
-export async function timedOffice(context: TestContext, names: readonly string[], more: object) {
+export async function timedOffice(context: TestContext, names: readonly string[]) {
   const office = RealOffice.empty(context);
-  const plans = await office.plan(names.map((name) => ({ name, more })));
+  const plans = await office.plan(names.map((name) => ({ name })));
   const nodes = plans.map((plan) => new TimedNode(plan));
   office.nodes.push(...nodes);
   return nodes;

@@ -68,7 +68,7 @@ async function measureBlocking(work: () => Promise<void>): Promise<number> {
 
 test("a monthly report of 300 rooms takes under 2 s of processor time, and yields often", async (t) => {
   const office = new MemoryOffice(t);
-  const pi = await office.add("lab-pi", "room-0", "history: { keep: all }");
+  const pi = await office.add("lab-pi", "room-0");
   writeMonth(Reflect.get(pi.use(historyFeature), "file"));
   for (let room = 0; room < ROOMS; room++)
     pi.measure(21, { room: `room-${room}`, sensor: `s${room}` });

@@ -9,7 +9,7 @@ test("a new Pi gives the same report as the others, even if it couldn't reach th
   const office = new MemoryOffice(t);
   // Each Pi only keeps old per-minute data for its own room. This imitates a large office, where a
   // Pi lacks that data for most rooms.
-  const add = (room: string) => office.add(`${room}-pi`, room, "history: { keep: own }");
+  const add = (room: string) => office.add(`${room}-pi`, room);
   const lab = await add("lab");
   const den = await add("den");
   await lab.setOffice({ history: { raw: "2h" } });

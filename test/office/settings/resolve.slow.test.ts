@@ -64,7 +64,6 @@ const mistakes: readonly (readonly [yaml: string, says: RegExp])[] = [
   ],
   ["occupancy: { half_lif: 5 }", /Did you mean occupancy\.half_life\?$/],
   ["api: { read: lan }", /^The setting "api\.read" belongs in the watercooler\.yaml/],
-  ["history: { keep: all }", /^The setting "history\.keep" belongs in the watercooler\.yaml/],
   ["mqtt: { url: broker }", /^The setting "mqtt\.url" must be .*mqtt:\/\//],
   ["mqtt: { url: 'mqtt://[' }", /^The setting "mqtt\.url" must be/],
   ["mqtt: { url: 'mqtt://%zz@a' }", /^The setting "mqtt\.url" must be/],

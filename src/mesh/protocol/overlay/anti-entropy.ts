@@ -17,7 +17,7 @@ import type { NodeId } from "#base/id";
 import { jittered, pick, type Random } from "#base/random";
 import { type Millis, SECOND_MS } from "#base/time/time";
 import type { Replica } from "../replica/replica.ts";
-import { deltasFor, lacksFrom, type VectorRow, vectorOf } from "../replica/sync.ts";
+import { deltasFor, lacksFrom, type Vector, type VectorRow, vectorOf } from "../replica/sync.ts";
 import type { OverlayEffect } from "./effects.ts";
 import type { Message } from "./messages.ts";
 import type { OverlayParameters } from "./parameters.ts";
@@ -93,6 +93,8 @@ export class AntiEntropy {
   /** The peers whose last vector showed entries that this node wrote but has lost. */
   private readonly peersWithOurLostEntries = new Set<NodeId>();
   private readonly rechecks = new Map<NodeId, Recheck>();
+  /** The first vector that a peer sent, until this node has all of its entries. */
+  private firstVector: Vector | "reached" | undefined;
 
   constructor(
     private readonly self: NodeId,
@@ -128,6 +130,14 @@ export class AntiEntropy {
     return peer === undefined ? effects : [...effects, ...this.compare(peer)];
   }
 
+  /** Whether this node has caught up with a neighbour at least once since it started. */
+  hasSynchronised(): boolean {
+    if (typeof this.firstVector === "object" && !lacksFrom(this.replica, this.firstVector)) {
+      this.firstVector = "reached";
+    }
+    return this.firstVector === "reached";
+  }
+
   /** Starts an exchange with a peer. */
   compare(peer: NodeId): readonly OverlayEffect[] {
     const digest = this.replica.digest();
@@ -143,8 +153,11 @@ export class AntiEntropy {
   }
 
   onDigest(peer: NodeId, digest: Uint8Array, nowMs: Millis): readonly OverlayEffect[] {
-    if (equalBytes(digest, this.replica.digest())) return [];
-    return this.queueRequest(peer, "both-ways", nowMs);
+    if (!equalBytes(digest, this.replica.digest()))
+      return this.queueRequest(peer, "both-ways", nowMs);
+
+    this.firstVector = "reached";
+    return [];
   }
 
   /** Sends the entries that a peer's vector lacks. With "both-ways", also requests what we lack. */
@@ -155,6 +168,8 @@ export class AntiEntropy {
     nowMs: Millis,
   ): readonly OverlayEffect[] {
     const theirs = new Map(rows.map((row) => [row.origin, row]));
+    if (!this.hasSynchronised()) this.firstVector ??= theirs;
+
     const { deltas, rest } = deltasFor(this.replica, theirs, this.parameters.syncBytesMax);
     const effects: OverlayEffect[] = deltas.map((delta, index) => {
       const last = index === deltas.length - 1;

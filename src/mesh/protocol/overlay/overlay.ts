@@ -116,6 +116,11 @@ export class Overlay {
     return effects.filter((effect) => !isDelivery(effect));
   }
 
+  /** Whether this node has caught up with a neighbour at least once since it started. */
+  hasSynchronised(): boolean {
+    return this.antiEntropy.hasSynchronised();
+  }
+
   /** Whether `flush` has something to send or deliver. */
   get hasPending(): boolean {
     return this.newEntries.length > 0 || this.tree.hasPushes;

@@ -1,7 +1,7 @@
-// Fetches the history that this node has missed, for example while it was offline.
+// Fetches the history that this node lacks, because it is new or was offline.
 // - The node that recorded a reading is its origin.
 // - The history has three tiers: "raw", "minute" and "hour". A roll-up summarises a finer tier in a
-//   coarser one, and a holder is a node that keeps an origin's roll-ups for a long time.
+//   coarser one.
 // - Each tier is divided into spans, of an hour, a day and ten days respectively (`PLANS`).
 // - A segment holds the data of one series in one span. Its head is its metadata.
 // - A manifest lists the hashes of an origin's segments in a span.
@@ -10,84 +10,80 @@
 // own segments produce a different hash, we fetch the manifest, and then the segments that we lack.
 // Any peer can send them, because the hashes prove that they are genuine.
 //
-// `run` does this in the background, and `fetchRange` on demand, for example for a chart.
+// Every node does this in the background, for the whole office. `inventory.ts` lists the spans, and
 // `open-hours.ts` handles the spans that aren't closed yet.
 
 import { equalBytes, toHex } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
-import { atMost, pause } from "#base/time/deadline";
+import { sample } from "#base/random";
+import { rendezvous } from "#base/rendezvous";
+import { pause } from "#base/time/deadline";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
 import type { Peer } from "#mesh/protocol/overlay/messages";
 import type { Entry } from "#mesh/protocol/replica/entry";
+import { unreachedMs } from "../../nodes/contact.ts";
 import { nodeViews } from "../../nodes/node-views.ts";
+import type { Span } from "../charts.ts";
 import type { Recorder } from "../recorder.ts";
+import { SLICE_MS_MAX } from "../slices.ts";
 import type { SegmentRow } from "../storage/file-port.ts";
-import type { Retention } from "../storage/retention.ts";
-import { decodeSegment } from "../storage/segment.ts";
-import { PLANS, TIERS, type Tier } from "../storage/tiers.ts";
+import { decodePacked } from "../storage/segment.ts";
+import { PLANS, spanStart, type Tier } from "../storage/tiers.ts";
+import type { Inventory, MissingSpan } from "./inventory.ts";
 import { decodeManifest, type SpanId } from "./manifest.ts";
 import { HASHES_MAX } from "./messages.ts";
 import { OpenHours } from "./open-hours.ts";
-import { type ClosedSpan, type Publisher, publishedAbout } from "./publisher.ts";
+import { publishedAbout } from "./publisher.ts";
 import { HistoryRequests, PAGES_MAX } from "./requests.ts";
 import type { SegmentServer } from "./segment-server.ts";
 
-/** How many peers to ask for a span before waiting. */
-const PEERS_TRIED_MAX = 4;
+/** How many distant peers to ask for a span in one attempt. The next attempt asks others. */
+const DISTANT_PEERS_MAX = 6;
 /** A span that no peer has is requested again after 4 s, then 8 s, up to an hour. */
 const RETRY_MS_MIN = 4 * SECOND_MS;
 const RETRY_MS_MAX = 60 * MINUTE_MS;
-/** Once the retry delay is this long, roll-ups stop waiting for the span, as it may be lost. */
-const PRESUMED_LOST_MS = 8 * MINUTE_MS;
-/** How long one origin's repair, which may never finish, can delay the repairs of the others. */
-const TURN_MS_MAX = MINUTE_MS;
-/** How many neighbours to ask before peers that need a new connection. */
-const NEIGHBOURS_FIRST = 2;
+/** After this many attempts (4 minutes), exports and roll-ups stop waiting for a span. */
+const FAILURES_MAX = 7;
+/** A span counts as lost once all peers have denied having it in this many attempts. */
+const DENIALS_MAX = 3;
+/** A run ends after this time, so that the next one can put newly published spans first. */
+const RUN_MS_MAX = MINUTE_MS;
+/** How long a node waits for a neighbour after its start, and then for that neighbour's entries. */
+const CONNECT_MS_MAX = 15 * SECOND_MS;
+const SYNCHRONISE_MS_MAX = MINUTE_MS;
 
-interface PublishedSpan extends SpanId {
-  /** SHA-256 of the manifest that the origin published, in hexadecimal. */
-  readonly hash: string;
-}
+/**
+ * Says why a part of the history isn't on this node. It is "unavailable" if waiting won't help,
+ * because only an offline node has it, or because there is no space for it.
+ */
+export type Gap = "fetching" | "unavailable";
 
-/** A span that was examined and is not complete. */
-interface Retry {
-  readonly hash: string;
-  /** The monotonic time before which the span isn't requested again. */
-  readonly untilMs: Millis;
-  /** Doubles with each failure. */
-  readonly waitMs: Millis;
-}
+/** An attempt is "denied" if the peers have no copy, and has "failed" if we couldn't find out. */
+type Outcome = "settled" | "denied" | "failed";
 
 export class CatchUp {
-  /** Complete spans, with the hash of their manifest. */
-  private readonly complete = new Map<string, string>();
-  private readonly retries = new Map<string, Retry>();
-  /** The origins whose published spans have to be compared with ours. */
-  private readonly outdated = new Set<NodeId>();
-  private readonly repairing = new Set<NodeId>();
   private isWorking = false;
   private isStopped = false;
+  /** The peer that sent each origin's last span. It probably has the next one too. */
+  private readonly sources = new Map<NodeId, Peer>();
+  private reachedCount = 0;
+  /** When this node started, and when it first had a neighbour, on the monotonic clock. */
+  private readonly startedMs: Millis;
+  private connectedMs: Millis | undefined;
   readonly openHours: OpenHours;
   readonly requests: HistoryRequests;
 
   constructor(
     private readonly context: FeatureContext,
     private readonly recorder: Recorder,
-    private readonly retention: Retention,
     private readonly segmentServer: SegmentServer,
-    private readonly publisher: Publisher,
+    readonly inventory: Inventory,
   ) {
+    this.startedMs = context.clock.monotonicMs();
     this.requests = new HistoryRequests(context, segmentServer);
     const firstGapMs = (origin: NodeId) => this.firstGapMs(origin);
     this.openHours = new OpenHours(context, recorder, this.requests, firstGapMs);
-  }
-
-  /** Checks all origins again in the next run. */
-  start(): void {
-    const { replica } = this.context;
-    for (const { origin } of replica.origins()) this.notePublished(origin);
-    for (const origin of replica.retiredNodes()) this.notePublished(origin);
   }
 
   stop(): void {
@@ -100,7 +96,7 @@ export class CatchUp {
     this.openHours.noteEntries(entries);
     for (const entry of entries) {
       const origin = publishedAbout(entry);
-      if (origin !== undefined) this.notePublished(origin);
+      if (origin !== undefined) this.inventory.noteChanged(origin);
     }
   }
 
@@ -109,64 +105,80 @@ export class CatchUp {
    * Otherwise it would count as lost, and the new roll-up would wait for a copy from a peer.
    */
   noteReopened(tier: Tier, startMs: Millis): void {
-    const origin = this.context.self;
-    for (const { hash } of this.publisher.publishedIn(origin, tier, startMs, startMs + 1)) {
-      this.noteComplete({ origin, tier, startMs, hash: toHex(hash) });
-    }
-  }
-
-  private notePublished(origin: NodeId): void {
-    this.outdated.add(origin);
-    const newest = this.publisher.publishedBy(origin, "raw").at(-1);
-    if (newest === undefined) return;
-    this.recorder.noteClosed(origin, newest.startMs + PLANS.raw.spanMs);
+    const [span] = this.inventory.missingIn(this.context.self, tier, startMs, startMs + 1);
+    if (span !== undefined) this.inventory.settle(span);
   }
 
   /** Fetches what is missing. Does nothing if the last run has not ended. */
   async run(): Promise<void> {
-    if (this.isWorking || this.isStopped) return;
+    const { clock, timers } = this.context;
+    if (this.isWorking) return;
 
     this.isWorking = true;
     try {
-      await this.openHours.fillUrgent();
-      const waiting = [...this.outdated].filter((origin) => !this.repairing.has(origin));
-      for (const origin of waiting) {
-        await atMost(this.context.timers, TURN_MS_MAX, this.repair(origin));
+      const endMs = clock.monotonicMs() + RUN_MS_MAX;
+      let resumedMs = clock.monotonicMs();
+      for (const span of this.listDue()) {
+        if (clock.monotonicMs() - resumedMs > SLICE_MS_MAX) {
+          await pause(timers, 0);
+          resumedMs = clock.monotonicMs();
+        }
+
+        if (this.isStopped || clock.monotonicMs() > endMs || this.recorder.space.mustFree()) return;
+        this.noteOutcome(span, await this.completeSpan(span));
       }
     } finally {
       this.isWorking = false;
+      this.sources.clear();
     }
   }
 
-  /**
-   * Fetches the closed spans in a range immediately, even those that this node doesn't normally
-   * keep. Returns whether it now has everything that the origin has published for the range.
-   */
-  async fetchRange(origin: NodeId, tier: Tier, fromMs: Millis, toMs: Millis): Promise<boolean> {
-    let hasAll = true;
-    for (const { startMs, hash } of this.publisher.publishedIn(origin, tier, fromMs, toMs)) {
-      const span = { origin, tier, startMs, hash: toHex(hash) };
-      if (this.isDeletedForSpace(span)) {
-        hasAll = false;
-        continue;
-      }
-      if (this.isStopped) return false;
+  /** Says whether measured readings of a period are missing on this node, and why. */
+  findGap([fromMs, toMs]: Span): Gap | undefined {
+    if (this.isSynchronising() || this.openHours.isAwaited(toMs)) return "fetching";
 
-      // Unless this node is a holder, it may have deleted the roll-ups that it fetched for an
-      // earlier chart. So forget that the span was complete, and check it again.
-      if (tier !== "raw" && !this.retention.isHolder(origin, [])) this.complete.delete(keyOf(span));
-      if (this.isKnownComplete(span)) continue;
-      if (!this.isDue(span) || !(await this.completeSpan(span))) hasAll = false;
-    }
-    return hasAll;
+    const isInPeriod = ({ origin, tier, startMs }: SpanId) =>
+      this.recorder.clocks
+        .windows(origin, fromMs, toMs)
+        .some((window) => startMs < window.toMs && startMs + PLANS[tier].spanMs > window.fromMs);
+    // Readings that no node has any more are no longer a part of the history.
+    const isGap = (span: MissingSpan) =>
+      !span.isFollowed && span.denials < DENIALS_MAX && isInPeriod(span);
+
+    const missing = this.inventory.listMissing();
+    if (missing.some((span) => span.failures < FAILURES_MAX && isGap(span))) return "fetching";
+    return missing.some(isGap) || this.recorder.space.cutsInto(fromMs) ? "unavailable" : undefined;
   }
 
-  /** Fills the gaps in an origin's open hours, if those begin before this time on its clock. */
-  async fetchOpen(origin: NodeId, toMs: Millis): Promise<void> {
-    if (toMs > this.closedUntilMs(origin)) await this.openHours.fill(origin);
+  /** Whether this node has just started, and doesn't know yet what the others have published. */
+  isSynchronising(): boolean {
+    const { self, replica, overlay, clock, joinedAs } = this.context;
+    if (overlay.hasSynchronised()) return false;
+
+    const nowMs = clock.monotonicMs();
+    if (overlay.membership.views.active.size > 0) this.connectedMs ??= nowMs;
+    if (this.connectedMs !== undefined) return nowMs - this.connectedMs < SYNCHRONISE_MS_MAX;
+    if (this.hasOtherNodes()) return nowMs - this.startedMs < CONNECT_MS_MAX;
+
+    // Only the founder has rank 0. Any other node has yet to hear from the office that it joined.
+    return (joinedAs(self)?.rank ?? 0) > 0 && replica.retiredNodes().length === 0;
   }
 
-  /** Fetches a day's report summary from a few peers. A peer without one yields no bytes. */
+  /** Whether an origin has published spans in a short period, and this node has all of them. */
+  hasRange(origin: NodeId, tier: Tier, fromMs: Millis, toMs: Millis): boolean {
+    const { inventory, recorder } = this;
+    if (!inventory.isPublished(origin, tier, fromMs, toMs)) return false;
+
+    const first = { origin, tier, startMs: spanStart(tier, fromMs) };
+    // A node deletes its own segments last, so they may still exist.
+    if (recorder.space.isDropped(first)) return inventory.hasOwn(first);
+
+    const isStored = (span: MissingSpan) =>
+      (tier === "raw" && span.isFollowed) || this.examine(span);
+    return inventory.missingIn(origin, tier, fromMs, toMs).every(isStored);
+  }
+
+  /** Fetches a day's report summary from the neighbours. A peer without one yields no bytes. */
   async fetchSavedDays(startMs: Millis): Promise<readonly Uint8Array[]> {
     const origin = this.context.self;
     const request = { origin, tier: "minute", startMs, wanted: "day", hashes: [] } as const;
@@ -180,162 +192,119 @@ export class CatchUp {
       return Buffer.concat(parts);
     };
 
-    return Promise.all(this.peersFor(origin).map(fetchDay));
+    return Promise.all(this.context.overlay.membership.views.activePeers().map(fetchDay));
   }
 
   /** Whether peers may still send the span, or one that it is rolled up from. */
   isAwaited({ origin, tier, startMs }: SpanId): boolean {
-    const { spanMs, from } = PLANS[tier];
-    const isMissing = (spanTier: Tier, closed: ClosedSpan) => {
-      if (closed.startMs < startMs || closed.startMs >= startMs + spanMs) return false;
-      const span = { origin, tier: spanTier, startMs: closed.startMs, hash: toHex(closed.hash) };
-      if (this.isKnownComplete(span)) return false;
+    const { spanMs, from = tier } = PLANS[tier];
+    const awaited = [tier, from]
+      .flatMap((spanTier) => this.inventory.missingIn(origin, spanTier, startMs, startMs + spanMs))
+      .filter(({ failures }) => failures < FAILURES_MAX);
 
-      // Reuse the last result, because this is called for each series and `examine` reads them all.
-      const retry = this.retryOf(span);
-      if (retry !== undefined) return retry.waitMs < PRESUMED_LOST_MS;
-      return this.isOpen(span) || !this.examine(span);
-    };
-
-    const tiers = from === undefined ? [tier] : [tier, from];
-    return tiers.some((spanTier) =>
-      this.listRepairable(origin, spanTier).some((closed) => isMissing(spanTier, closed)),
-    );
-  }
-
-  /** Returns the published spans, except those that this node deleted for lack of space. */
-  private listRepairable(origin: NodeId, tier: Tier): readonly ClosedSpan[] {
-    const published = this.publisher.publishedBy(origin, tier);
-    return published.filter(({ startMs }) => !this.recorder.space.isDeleted({ tier, startMs }));
+    for (const span of awaited) span.isAwaited = true;
+    return awaited.length > 0;
   }
 
   /**
-   * Whether a span was deleted for lack of space, and shouldn't be fetched again. The exception is
-   * a roll-up of an origin for which this node isn't a holder. We keep no coarser tier of it that a
-   * chart could use instead.
+   * Returns the spans to work on: the hourly values, then the last days that have none yet, and
+   * then the details. The newest come first, in case there is no space for everything.
    */
-  private isDeletedForSpace(span: SpanId): boolean {
-    if (!this.recorder.space.isDeleted(span)) return false;
-    // A node deletes its own segments last, so they may still exist.
-    if (span.origin === this.context.self) return this.segmentServer.heads(span).length === 0;
-    return span.tier === "raw" || this.retention.isHolder(span.origin, []);
+  private listDue(): readonly MissingSpan[] {
+    const { replica, clock } = this.context;
+    const missing = this.inventory.listMissing();
+    if (missing.length === 0) return [];
+
+    // A node that has come back may have what the others lack.
+    const reached = [...replica.origins()].filter(({ origin }) => this.isReached(origin));
+    if (reached.length > this.reachedCount) for (const span of missing) span.dueMs = 0;
+    this.reachedCount = reached.length;
+
+    const nowMs = clock.monotonicMs();
+    return missing
+      .filter(({ dueMs }) => dueMs <= nowMs)
+      .sort(
+        (left, right) =>
+          Number(left.isDetail) - Number(right.isDetail) ||
+          PLANS[right.tier].spanMs - PLANS[left.tier].spanMs ||
+          right.startMs - left.startMs,
+      );
   }
 
-  private async repair(origin: NodeId): Promise<void> {
-    // Clear the mark first, so that it is set again if the origin publishes more during the repair.
-    this.outdated.delete(origin);
-    this.repairing.add(origin);
-    let hasAll = false;
-    try {
-      hasAll = await this.fetchClosed(origin);
-    } finally {
-      this.repairing.delete(origin);
-      if (!hasAll) this.outdated.add(origin);
+  private noteOutcome(span: MissingSpan, outcome: Outcome): void {
+    if (outcome === "settled") this.inventory.settle(span);
+    else {
+      const waitMs = Math.min(RETRY_MS_MAX, RETRY_MS_MIN * 2 ** span.failures);
+      span.dueMs = this.context.clock.monotonicMs() + waitMs;
+      span.failures += 1;
+      if (outcome === "denied") span.denials += 1;
     }
+
+    const isOver = outcome === "settled" || span.failures === FAILURES_MAX;
+    if (span.isAwaited && isOver) this.recorder.checkRollUps(span.origin);
   }
 
-  /**
-   * Fetches an origin's closed spans. Returns whether this node now has all that it should keep.
-   */
-  private async fetchClosed(origin: NodeId): Promise<boolean> {
-    let incomplete = 0;
-    const rooms = this.recorder.index.ofOrigin(origin).map(({ name }) => name.room);
-    for (const tier of TIERS) {
-      if (tier !== "raw" && !this.retention.isHolder(origin, rooms)) continue;
-      for (const { startMs, hash } of this.listRepairable(origin, tier)) {
-        const span = { origin, tier, startMs, hash: toHex(hash) };
-        if (this.isKnownComplete(span)) continue;
-        if (!this.isDue(span) || !(await this.completeSpan(span))) incomplete += 1;
-      }
+  /** Examines a span, and fetches what is missing. */
+  private async completeSpan(span: MissingSpan): Promise<Outcome> {
+    const { origin, tier, startMs } = span;
+    const { recorder, context } = this;
+    if (!recorder.isReady()) return "failed";
+    if (recorder.space.isDropped(span)) return "settled";
+
+    // An hour that we are still collecting may turn out to be complete once we close it too.
+    const series = recorder.index.ofOrigin(origin);
+    if (tier === "raw" && series.some(({ open }) => open.has(startMs))) return "failed";
+    if (this.examine(span)) return "settled";
+    if (tier === "raw") span.isFollowed = false;
+
+    // Only the origin is sure to have had the span, so it isn't lost while the origin is away.
+    const isCutOff = context.overlay.membership.views.active.size === 0 && this.hasOtherNodes();
+    const isAway = !context.replica.isRetired(origin) && !this.isReached(origin);
+    let isDenied = !isCutOff && !isAway && !span.isFollowed;
+    const asked = new Set([context.self]);
+    for (const peer of this.peersFor(span)) {
+      if (this.segmentServer.file.state().failure !== undefined) return "failed";
+      if (asked.has(peer.id)) continue;
+
+      asked.add(peer.id);
+      const outcome = await this.fetchFrom(peer, span);
+      isDenied &&= outcome === "denied";
+      if (outcome !== "settled") continue;
+
+      // Examine the span again, to also seal the segments that we already had. Even if that fails,
+      // we now have everything in the manifest, so there is nothing more to fetch.
+      this.examine(span);
+      this.sources.set(origin, peer);
+      return "settled";
     }
-    return incomplete === 0;
-  }
-
-  private isKnownComplete(span: PublishedSpan): boolean {
-    return this.complete.get(keyOf(span)) === span.hash;
-  }
-
-  /**
-   * Whether this node is still collecting an hour that its origin has already closed. There is no
-   * need to fetch it yet, because it may turn out to be complete once we close it too.
-   */
-  private isOpen({ origin, tier, startMs }: SpanId): boolean {
-    const series = this.recorder.index.ofOrigin(origin);
-    return tier === "raw" && series.some(({ open }) => open.has(startMs));
-  }
-
-  private retryOf(span: PublishedSpan): Retry | undefined {
-    const retry = this.retries.get(keyOf(span));
-    return retry?.hash === span.hash ? retry : undefined;
-  }
-
-  /** Whether it is time to examine and fetch a span. This reads nothing from the file. */
-  private isDue(span: PublishedSpan): boolean {
-    const untilMs = this.retryOf(span)?.untilMs ?? 0;
-    return untilMs <= this.context.clock.monotonicMs() && !this.isOpen(span);
+    return isDenied ? "denied" : "failed";
   }
 
   /**
    * Checks whether the file contains the whole span. If so, it marks the segments as complete
-   * ("sealed"), and otherwise it registers a retry. This costs one query for each series.
+   * ("sealed"). This costs one query for each series.
    */
-  private examine(span: PublishedSpan): boolean {
+  private examine(span: MissingSpan): boolean {
     const heads = this.segmentServer.heads(span);
-    // Our own segments may be newer than the published hash, so we only fetch them if all are lost.
-    const isOwn = span.origin === this.context.self && heads.length > 0;
-    if (!isOwn && this.segmentServer.manifestHash(span, heads) !== span.hash) {
-      // The delay is doubled before it is first used, so it starts at half of the minimum.
-      const first = { hash: span.hash, untilMs: 0, waitMs: RETRY_MS_MIN / 2 };
-      this.retries.set(keyOf(span), this.retryOf(span) ?? first);
-      return false;
-    }
+    if (this.segmentServer.manifestHash(span, heads) !== span.hash) return false;
 
     // A stored segment is "open" until it has been verified against the published hash.
     const open = heads.filter(({ seal }) => seal === "open");
-    if (open.length > 0 && !this.segmentServer.file.commit({ seal: open }).ok) return false;
-    this.noteComplete(span);
-    return true;
+    return open.length === 0 || this.segmentServer.file.commit({ seal: open }).ok;
   }
 
-  private noteComplete(span: PublishedSpan): void {
-    this.complete.set(keyOf(span), span.hash);
-    // Roll-ups may have been waiting for this span.
-    if (this.retries.delete(keyOf(span))) this.recorder.checkRollUps(span.origin);
-  }
-
-  /** Examines a span, and fetches what is missing. Returns whether it is complete now. */
-  private async completeSpan(span: PublishedSpan): Promise<boolean> {
-    // Let other work run between two spans.
-    await pause(this.context.timers, 0);
-    if (this.isStopped || !this.recorder.isReady()) return false;
-    if (this.examine(span)) return true;
-
-    const peers = this.peersFor(span.origin);
-    for (const peer of peers) {
-      if (!(await this.fetchFrom(peer, span))) continue;
-      // Examine the span again, to also seal the segments that we already had. Even if that fails,
-      // we now have everything in the manifest, so there is nothing more to fetch.
-      if (!this.examine(span)) this.noteComplete(span);
-      return true;
-    }
-
-    const last = this.retryOf(span)?.waitMs ?? RETRY_MS_MIN / 2;
-    const waitMs = peers.length === 0 ? SECOND_MS : Math.min(RETRY_MS_MAX, last * 2);
-    const untilMs = this.context.clock.monotonicMs() + waitMs;
-    this.retries.set(keyOf(span), { hash: span.hash, untilMs, waitMs });
-    return false;
-  }
-
-  /** Fetches a span's manifest and missing segments from one peer. Returns whether that worked. */
-  private async fetchFrom(peer: Peer, span: PublishedSpan): Promise<boolean> {
+  /** Fetches a span's manifest and missing segments from one peer. */
+  private async fetchFrom(peer: Peer, span: MissingSpan): Promise<Outcome> {
     const { origin, tier, startMs } = span;
     const request = { origin, tier, startMs, hashes: [], skip: 0 };
-    const [body] =
-      (await this.requests.send(peer, { ...request, wanted: "manifest" }))?.bodies ?? [];
-    if (body === undefined || toHex(this.context.hash(body)) !== span.hash) return false;
+    const answer = await this.requests.send(peer, { ...request, wanted: "manifest" });
+    if (answer === undefined) return "failed";
+
+    const [body] = answer.bodies;
+    if (body === undefined || toHex(this.context.hash(body)) !== span.hash) return "denied";
 
     const manifest = decodeManifest(body);
-    if (!manifest.ok || keyOf(manifest.value) !== keyOf(span)) return false;
+    if (!manifest.ok || keyOf(manifest.value) !== keyOf(span)) return "denied";
 
     const known = new Set(this.segmentServer.heads(span).map(({ hash }) => toHex(hash)));
     let missing = manifest.value.parts.filter((part) => !known.has(toHex(part)));
@@ -345,27 +314,27 @@ export class CatchUp {
       const rows = (reply?.bodies ?? []).flatMap(
         (segment) => this.verifySegment(segment, span, hashes) ?? [],
       );
-      if (!this.store(rows)) return false;
+      if (!this.store(rows)) return "failed";
 
       const stored = new Set(rows.map(({ hash }) => toHex(hash)));
       missing = missing.filter((part) => !stored.has(toHex(part)));
     }
-    return true;
+    return "settled";
   }
 
   /** Converts a received segment into a row. Returns undefined if it is invalid or not wanted. */
   private verifySegment(
     body: Uint8Array,
-    span: PublishedSpan,
+    span: MissingSpan,
     hashes: readonly Uint8Array[],
   ): SegmentRow | undefined {
     const hash = this.context.hash(body);
-    const decoded = decodeSegment(body);
+    const decoded = decodePacked(body);
     if (!hashes.some((requested) => equalBytes(requested, hash)) || !decoded.ok) return undefined;
 
     const { series, tier, startMs } = decoded.value;
     // The span may have been deleted while the request was under way.
-    if (this.isDeletedForSpace(span)) return undefined;
+    if (this.recorder.space.isDropped(span)) return undefined;
     if (keyOf({ origin: series.origin, tier, startMs }) !== keyOf(span)) return undefined;
 
     const storedSeries = this.recorder.index.find(series);
@@ -385,54 +354,50 @@ export class CatchUp {
     return true;
   }
 
-  private closedUntilMs(origin: NodeId): Millis {
-    const newest = this.publisher.publishedBy(origin, "raw").at(-1);
-    return newest === undefined ? 0 : newest.startMs + PLANS.raw.spanMs;
-  }
-
   /**
    * Returns the start of an origin's first hour that may have gaps. That is the last closed hour if
    * it is incomplete, because an origin can fail before any peer has all of it. The peers then
    * merge their parts.
    */
   private firstGapMs(origin: NodeId): Millis {
-    const newest = this.publisher.publishedBy(origin, "raw").at(-1);
-    if (newest === undefined || origin === this.context.self) return this.closedUntilMs(origin);
+    const untilMs = this.inventory.closedUntilMs(origin);
+    if (origin === this.context.self) return untilMs;
 
-    const span = {
-      origin,
-      tier: "raw",
-      startMs: newest.startMs,
-      hash: toHex(newest.hash),
-    } as const;
-    return this.isKnownComplete(span) ? this.closedUntilMs(origin) : span.startMs;
+    const [last] = this.inventory.missingIn(origin, "raw", untilMs - 1, untilMs);
+    return last?.startMs ?? untilMs;
   }
 
-  /**
-   * Returns the peers to ask for an origin's history, in order: a few random neighbours, the origin
-   * itself, its holders, and the remaining neighbours.
-   */
-  private peersFor(origin: NodeId): readonly Peer[] {
-    const { self, replica, clock, random, overlay } = this.context;
+  /** Yields the peers to ask for a span. Those that need a new connection come last. */
+  private *peersFor({ origin, isFollowed, failures }: MissingSpan): Generator<Peer> {
+    const { self, replica, clock, random, overlay, hash } = this.context;
+    const source = this.sources.get(origin);
+    if (source !== undefined) yield source;
+
     const neighbours = overlay.membership.views.activePeers();
-    const offset = Math.floor(random.next() * Math.max(1, neighbours.length));
-    const rotated = [...neighbours.slice(offset), ...neighbours.slice(0, offset)];
-    const first = rotated.slice(0, NEIGHBOURS_FIRST);
+    yield* sample(random, neighbours, neighbours.length);
+    // New roll-ups spread from neighbour to neighbour. Otherwise, every node would connect to every
+    // other node at midnight.
+    if (isFollowed && failures < FAILURES_MAX - 1) return;
 
-    const nodes = nodeViews(replica, self, clock.monotonicMs());
-    const known = new Map<NodeId, Peer>(nodes.map((node) => [node.id, node]));
-    const alive = nodes.filter(({ state }) => state === "online").map(({ id }) => id);
-    const holders = this.retention.holdersOf(origin).filter((id) => alive.includes(id));
-    const originAndHolders = [origin, ...holders]
-      .map((id) => known.get(id))
-      .filter((peer) => peer !== undefined);
-
-    const candidates = [...first, ...originAndHolders, ...rotated.slice(NEIGHBOURS_FIRST)];
-    const byId = new Map(
-      candidates.map((peer) => [peer.id, { id: peer.id, addresses: peer.addresses }]),
+    const online = nodeViews(replica, self, clock.monotonicMs()).filter(({ id }) =>
+      this.isReached(id),
     );
-    byId.delete(self);
-    return [...byId.values()].slice(0, PEERS_TRIED_MAX);
+    const peers = new Map(online.map(({ id, addresses }) => [id, { id, addresses }]));
+    // Version 0.6.0 only kept an origin's roll-ups on the first few nodes in this order.
+    const ranked = rendezvous(origin, [...peers.keys()], hash);
+    const first = (failures % Math.ceil(ranked.length / DISTANT_PEERS_MAX)) * DISTANT_PEERS_MAX;
+    const chosen = [origin, ...ranked.slice(first, first + DISTANT_PEERS_MAX)];
+    yield* chosen.flatMap((id) => peers.get(id) ?? []);
+  }
+
+  private isReached(node: NodeId): boolean {
+    const { self, replica, clock } = this.context;
+    return unreachedMs(replica, self, clock.monotonicMs(), node) === 0;
+  }
+
+  private hasOtherNodes(): boolean {
+    const { self, replica } = this.context;
+    return [...replica.origins()].some(({ origin }) => origin !== self);
   }
 }
 

@@ -53,10 +53,23 @@ export class MissedEntries {
       if (nowMs - received.sinceMs < LATE_MS_MAX) continue;
 
       origins.push(origin);
-      received.missing = 0;
-      received.sinceMs = Number.POSITIVE_INFINITY;
+      this.forget(origin);
     }
     return origins;
+  }
+
+  /** Forgets an origin's gaps, because they are being filled. */
+  forget(origin: NodeId): void {
+    const received = this.received.get(origin);
+    if (received === undefined) return;
+
+    received.missing = 0;
+    received.sinceMs = Number.POSITIVE_INFINITY;
+  }
+
+  /** Returns the incarnation of an origin's newest entry, or 0 if none has arrived. */
+  incarnationOf(origin: NodeId): number {
+    return this.received.get(origin)?.dot.incarnation ?? 0;
   }
 
   private update(known: Received, dot: Dot, nowMs: Millis): void {

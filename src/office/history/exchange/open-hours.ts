@@ -2,12 +2,14 @@
 // readings) "closes" or "seals" it by signing its hash. Hours that are still open have no such
 // hash, so peers send them unverified.
 //
-// Most gaps are left until the end of the hour, when `catch-up.ts` repairs them anyway. A Pi misses
-// entries when it is overloaded, so fetching them immediately would add to its load, and to that of
-// its peers.
+// The gaps from a restart are filled in the background. Other gaps are left until someone looks at
+// the hour, or until it ends, when `catch-up.ts` repairs them anyway. A Pi misses entries when it
+// is overloaded, so fetching them immediately would add to its load, and to that of its peers.
 
 import type { NodeId } from "#base/id";
+import { atMost } from "#base/time/deadline";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import { TokenBucket } from "#base/token-bucket";
 import type { FeatureContext } from "#feature/feature";
 import type { Peer } from "#mesh/protocol/overlay/messages";
 import type { Entry } from "#mesh/protocol/replica/entry";
@@ -23,6 +25,11 @@ import { type HistoryRequests, PAGES_MAX } from "./requests.ts";
 const GONE_MS = MINUTE_MS;
 /** The pause between two fetches for one origin. An overloaded Pi has new gaps all the time. */
 const PAUSE_MS = 30 * SECOND_MS;
+/** How long a chart or a report waits for missed readings, before it says that it is incomplete. */
+const WAIT_MS_MAX = SECOND_MS;
+/** Limits the fetches after restarts, because each of them may need a new connection. */
+const RESTARTS_PER_SECOND = 0.1;
+const RESTARTS_BURST = 16;
 
 export class OpenHours {
   private readonly missed: MissedEntries;
@@ -30,6 +37,12 @@ export class OpenHours {
   private readonly fetchesInProgress = new Map<NodeId, Promise<void>>();
   /** The earliest time for each origin's next fetch, on the monotonic clock. */
   private readonly pausedUntilMs = new Map<NodeId, Millis>();
+  /** The incarnation that each origin had when its gaps were last filled. */
+  private readonly filledIn = new Map<NodeId, number>();
+  private readonly restartBudget = new TokenBucket(RESTARTS_PER_SECOND, RESTARTS_BURST);
+  /** The origins whose missed readings a chart or a report has asked for. */
+  private readonly awaited = new Set<NodeId>();
+  private isFillingUrgent = false;
   private startedMs: Millis = 0;
 
   /** `firstGapMs` gives the start of an origin's first hour that may have gaps. */
@@ -59,31 +72,87 @@ export class OpenHours {
     this.withGaps.add(origin);
   }
 
-  /** Returns the origins from which this node may have missed readings. */
-  origins(): ReadonlySet<NodeId> {
-    for (const origin of this.missed.take()) this.withGaps.add(origin);
-    return this.withGaps;
+  /**
+   * Fills the gaps that can't wait for another node to close the hour: those in this node's own
+   * readings, in the readings of nodes that are gone, and those from a restart.
+   */
+  async fillUrgent(): Promise<void> {
+    const { self, clock } = this.context;
+    if (this.isFillingUrgent) return;
+
+    const isDueAfterRestart = (origin: NodeId) =>
+      this.filledIn.get(origin) !== this.missed.incarnationOf(origin) &&
+      this.restartBudget.take(1, clock.monotonicMs());
+
+    this.isFillingUrgent = true;
+    try {
+      for (const origin of this.missed.take()) this.suspect(origin);
+      await this.fill(self);
+      for (const origin of [...this.withGaps].filter((other) => this.canFill(other))) {
+        if (this.isGone(origin) || isDueAfterRestart(origin)) await this.fill(origin);
+      }
+    } finally {
+      this.isFillingUrgent = false;
+    }
   }
 
   /**
-   * Fills the gaps that can't wait for another node to close the hour: those in this node's own
-   * readings, and in the readings of nodes that are gone.
+   * Fills the gaps in the open hours that begin before `toMs`, by default for all origins. If that
+   * takes too long, it goes on in the background, and `isAwaited` says so.
    */
-  async fillUrgent(): Promise<void> {
-    const { self } = this.context;
-    await this.fill(self);
-    for (const origin of [...this.origins()]) if (this.isGone(origin)) await this.fill(origin);
+  async fillBefore(toMs: Millis, origins: readonly NodeId[] = []): Promise<void> {
+    const { self, replica, timers } = this.context;
+    const others = [...replica.origins()].flatMap(({ origin }) => (origin === self ? [] : origin));
+    const unfilled = others.filter((origin) => !this.filledIn.has(origin));
+    for (const origin of [...unfilled, ...this.missed.take()]) this.suspect(origin);
+
+    const wanted = [...this.withGaps, ...this.fetchesInProgress.keys()]
+      .filter((origin) => origin !== self && (origins.length === 0 || origins.includes(origin)))
+      .filter((origin) => this.isOpenBefore(origin, toMs));
+    for (const origin of wanted) this.awaited.add(origin);
+
+    const fillWanted = async () => {
+      for (const origin of wanted) {
+        await this.fill(origin);
+        this.awaited.delete(origin);
+      }
+    };
+    await atMost(timers, WAIT_MS_MAX, fillWanted());
+  }
+
+  /** Whether `fillBefore` is still fetching readings from before this time. */
+  isAwaited(toMs: Millis): boolean {
+    return [...this.awaited].some(
+      (origin) =>
+        (this.canFill(origin) || this.fetchesInProgress.has(origin)) &&
+        this.isOpenBefore(origin, toMs),
+    );
+  }
+
+  private isOpenBefore(origin: NodeId, toMs: Millis): boolean {
+    // An origin that has closed no hour can only have readings from its last one.
+    const lastMs = this.recorder.latestMs(origin) ?? this.context.clock.wallMs();
+    const fromMs = this.firstGapMs(origin) || lastMs - PLANS.raw.spanMs;
+    // The origin's clock may be wrong, so convert the time.
+    return this.recorder.clocks.windows(origin, toMs, toMs).some((window) => window.toMs > fromMs);
+  }
+
+  private canFill(origin: NodeId): boolean {
+    const { clock, overlay } = this.context;
+    // The active view holds the connected neighbours. Without any, there is no one to ask.
+    if (!this.withGaps.has(origin) || overlay.membership.views.active.size === 0) return false;
+    return clock.monotonicMs() >= (this.pausedUntilMs.get(origin) ?? 0);
   }
 
   /** Fills an origin's gaps, if it has any. Concurrent callers share one fetch. */
-  async fill(origin: NodeId): Promise<void> {
-    const { clock, overlay } = this.context;
+  private async fill(origin: NodeId): Promise<void> {
+    const { clock } = this.context;
     if (this.fetchesInProgress.has(origin)) return this.fetchesInProgress.get(origin);
-    // The active view holds the connected neighbours. Without any, there is no one to ask.
-    if (!this.origins().has(origin) || overlay.membership.views.active.size === 0) return;
-    if (clock.monotonicMs() < (this.pausedUntilMs.get(origin) ?? 0)) return;
+    if (!this.canFill(origin)) return;
 
     this.withGaps.delete(origin);
+    this.missed.forget(origin);
+    this.filledIn.set(origin, this.missed.incarnationOf(origin));
     const fetching = this.askPeers(origin).finally(() => {
       this.fetchesInProgress.delete(origin);
       this.pausedUntilMs.set(origin, clock.monotonicMs() + PAUSE_MS);

@@ -6,25 +6,37 @@
 // "closed" once the node that recorded it (its "origin") has completed it. Its "manifest" lists the
 // hashes of all its data, so the manifest's own hash identifies the whole span.
 
-import { fromHex, toHex } from "#base/bytes/bytes";
+import { equalBytes, fromHex, toHex } from "#base/bytes/bytes";
 import type { Change } from "#base/change";
+import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
 import type { Millis } from "#base/time/time";
 import type { Entry } from "#mesh/protocol/replica/entry";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import type { WriteContext } from "#mesh/tables/table";
+import type { Steps } from "../slices.ts";
+import type { Retention } from "../storage/retention.ts";
 import { PLANS, TIERS, type Tier } from "../storage/tiers.ts";
-import { historyTable, lastHistoryTable, removedHistoryTable } from "../tables.ts";
+import {
+  historyTable,
+  lastHistoryTable,
+  olderHistoryTable,
+  removedHistoryTable,
+  SPANS_MAX,
+} from "../tables.ts";
 import type { SegmentServer } from "./segment-server.ts";
 
 /**
- * How many spans an origin publishes in each tier: as many as the default retention keeps. Each
+ * How many spans of each tier are in `historyTable`: as many as the default retention keeps. Each
  * tier has its own entry, so only 2 kB of the 4 kB are sent every hour.
  */
 export const PUBLISHED_MAX: Readonly<Record<Tier, number>> = { raw: 48, minute: 32, hour: 75 };
 
-/** The most spans per tier in one call of `publish`, because hashing a span reads all series. */
-const SPANS_AT_ONCE = 8;
+/** The limit for a tier, with the older spans. Their hashes take a sixth of a Pi's quota. */
+const ALL_PUBLISHED_MAX = 64 * SPANS_MAX;
+
+/** The most segments per tier that one call of `publish` looks up. */
+const SEGMENTS_AT_ONCE = 10_000;
 
 /** A span that its origin has closed, with the hash of its manifest. */
 export interface ClosedSpan {
@@ -37,7 +49,8 @@ type Published = Parameters<typeof historyTable.encode>[0];
 /** Returns the node whose history hashes an entry contains, or undefined for other entries. */
 export function publishedAbout({ key, origin }: Entry): NodeId | undefined {
   if (historyTable.has(key)) return origin;
-  return removedHistoryTable.keyOf(key)?.node ?? lastHistoryTable.keyOf(key);
+  const parts = olderHistoryTable.keyOf(key) ?? removedHistoryTable.keyOf(key);
+  return parts?.node ?? lastHistoryTable.keyOf(key);
 }
 
 /**
@@ -72,10 +85,14 @@ function publishedValue(replica: Replica, node: NodeId, tier: Tier) {
 }
 
 /** Converts spans into the value to publish. It keeps the newest spans, sorted by time. */
-export function toPublished(tier: Tier, closed: Iterable<ClosedSpan>): Published {
+export function toPublished(
+  tier: Tier,
+  closed: Iterable<ClosedSpan>,
+  countMax = PUBLISHED_MAX[tier],
+): Published {
   const { spanMs } = PLANS[tier];
   const sorted = [...closed].sort((left, right) => left.startMs - right.startMs);
-  const newest = sorted.slice(-PUBLISHED_MAX[tier]);
+  const newest = sorted.slice(-countMax);
   const listed = newest.map(({ startMs, hash }) => ({ index: startMs / spanMs, hash }));
   return { closed: listed };
 }
@@ -87,13 +104,14 @@ export function fromPublished(
   return closed.map(({ index, hash }) => ({ startMs: index * PLANS[tier].spanMs, hash }));
 }
 
-/** Publishes the hashes of this node's own closed spans, in one entry for each tier. */
+/** Publishes the hashes of this node's own closed spans. */
 export class Publisher {
   private readonly unpublished = new Map<Tier, Set<Millis>>();
 
   constructor(
     private readonly context: WriteContext,
     private readonly segmentServer: SegmentServer,
+    private readonly retention: () => Retention,
   ) {}
 
   /** Adds a span to the next `publish`. */
@@ -102,31 +120,82 @@ export class Publisher {
     this.unpublished.set(tier, starts.add(startMs));
   }
 
+  /**
+   * Adds this node's closed spans that were never published, because of a power cut, or because
+   * version 0.6.0 didn't publish more than the default retention. Yields after each series.
+   */
+  *addStored(): Steps {
+    const { self } = this.context;
+    const { index, file } = this.segmentServer;
+    for (const tier of TIERS) {
+      const stored = new Set<Millis>();
+      for (const { number: series } of index.ofOrigin(self)) {
+        const heads = file.heads({ series, tier, fromMs: 0, toMs: Number.MAX_SAFE_INTEGER });
+        for (const { startMs, seal } of heads) if (seal === "sealed") stored.add(startMs);
+        yield;
+      }
+
+      const published = new Set(this.publishedBy(self, tier).map(({ startMs }) => startMs));
+      const kept = [...stored].sort((left, right) => right - left).slice(0, this.countKept(tier));
+      for (const startMs of kept) if (!published.has(startMs)) this.add(tier, startMs);
+    }
+  }
+
   /** Returns the closed spans that an origin has published in a tier, oldest first. */
   publishedBy(origin: NodeId, tier: Tier): readonly ClosedSpan[] {
-    return fromPublished(tier, publishedValue(this.context.replica, origin, tier));
+    const older = this.listPages(origin, tier).map(({ value }) => value);
+    const lists = [...older, publishedValue(this.context.replica, origin, tier)];
+    const spans = lists.flatMap((list) => fromPublished(tier, list));
+    // While a span moves to a page, it can be in both lists.
+    const byStart = new Map(spans.map((span) => [span.startMs, span]));
+    return [...byStart.values()].sort((left, right) => left.startMs - right.startMs);
   }
 
-  /** Returns the published spans that overlap a range of time. */
-  publishedIn(origin: NodeId, tier: Tier, fromMs: Millis, toMs: Millis): readonly ClosedSpan[] {
-    const overlaps = ({ startMs }: ClosedSpan) =>
-      startMs < toMs && startMs + PLANS[tier].spanMs > fromMs;
-    return this.publishedBy(origin, tier).filter(overlaps);
-  }
-
-  /** Hashes and publishes the added spans. Any beyond `SPANS_AT_ONCE` wait for the next call. */
+  /** Hashes and publishes the added spans. If there are many, some wait for the next call. */
   publish(): void {
     const { self } = this.context;
+    const spansMax = SEGMENTS_AT_ONCE / this.segmentServer.index.ofOrigin(self).length;
     for (const [tier, starts] of this.unpublished) {
       const closed = new Map(this.publishedBy(self, tier).map((span) => [span.startMs, span]));
-      for (const startMs of [...starts].slice(0, SPANS_AT_ONCE)) {
+      for (const startMs of [...starts].slice(0, spansMax)) {
         starts.delete(startMs);
         const hash = fromHex(this.segmentServer.manifestHash({ origin: self, tier, startMs }));
         if (hash !== undefined) closed.set(startMs, { startMs, hash });
       }
 
+      this.publishPages(tier, closed.values());
       historyTable.set(this.context, tier, toPublished(tier, closed.values()));
       if (starts.size === 0) this.unpublished.delete(tier);
     }
+  }
+
+  /** Publishes the spans that the retention keeps, but that are too old for `historyTable`. */
+  private publishPages(tier: Tier, spans: Iterable<ClosedSpan>): void {
+    const { context } = this;
+    const kept = toPublished(tier, spans, this.countKept(tier)).closed;
+    const older = kept.slice(0, -PUBLISHED_MAX[tier]);
+    const pages = new Map(groupBy(older, ({ index }) => Math.floor(index / SPANS_MAX)));
+
+    for (const { key, value } of this.listPages(context.self, tier)) {
+      const closed = pages.get(key.page);
+      if (closed === undefined) olderHistoryTable.delete(context, key);
+      else if (equalBytes(olderHistoryTable.encode({ closed }), olderHistoryTable.encode(value)))
+        pages.delete(key.page);
+    }
+    for (const [page, closed] of pages) {
+      olderHistoryTable.set(context, { tier, page, node: context.self }, { closed });
+    }
+  }
+
+  private listPages(node: NodeId, tier: Tier) {
+    const { replica } = this.context;
+    const rows = replica.isRetired(node)
+      ? olderHistoryTable.rows(replica)
+      : olderHistoryTable.rowsIn(replica.state(node));
+    return rows.filter(({ key }) => key.node === node && key.tier === tier);
+  }
+
+  private countKept(tier: Tier): number {
+    return Math.min(ALL_PUBLISHED_MAX, this.retention()[tier]);
   }
 }

@@ -1,8 +1,10 @@
 // Sends requests for past readings to peers, and matches the replies to them. It also passes the
-// requests of peers on to the `SegmentServer`, with a rate limit for each peer.
+// requests of peers on to the `SegmentServer`. Every request is answered, and it is the sender that
+// limits its rate.
 
 import type { NodeId } from "#base/id";
-import { SECOND_MS } from "#base/time/time";
+import { pause } from "#base/time/deadline";
+import { type Millis, SECOND_MS } from "#base/time/time";
 import { TokenBucket } from "#base/token-bucket";
 import type { NodeContext } from "#mesh/node-context";
 import type { Peer } from "#mesh/protocol/overlay/messages";
@@ -16,11 +18,14 @@ import type { SegmentServer } from "./segment-server.ts";
 
 /** How long to wait for a reply. This allows for a Pi that is under heavy load. */
 const REPLY_MS_MAX = 5 * SECOND_MS;
-/** The rate limit for each peer's requests. */
-const REQUEST_BURST = 64;
-const REQUESTS_PER_SECOND = 16;
-/** The most peers whose rate limits are remembered. At this number, all limits are reset. */
-const PEERS_MAX = 1_024;
+/** A peer that didn't reply isn't asked for this long, so that it can't delay every request. */
+const SILENT_MS = 15 * SECOND_MS;
+/** This leaves half of a connection's limit on frames for other messages. */
+const REQUESTS_PER_SECOND = 500;
+/** The rate for a peer that hasn't stated one. Version 0.6.0 drops requests above 16 a second. */
+const REQUESTS_PER_SECOND_MIN = 15;
+/** A burst can contain the requests of this many seconds. */
+const BURST_S = 3;
 /** The most replies, of up to 60 kB each, to read from one peer for one paged request. */
 export const PAGES_MAX = 32;
 
@@ -31,9 +36,17 @@ interface PendingRequest {
   finish(message: HistoryReply | undefined): void;
 }
 
+interface PeerState {
+  /** Each token stands for the requests of one second. */
+  readonly budget: TokenBucket;
+  requestsPerSecond: number;
+  /** The monotonic time before which the peer isn't asked. */
+  silentUntilMs: Millis;
+}
+
 export class HistoryRequests {
   private readonly pending = new Map<number, PendingRequest>();
-  private readonly rateLimits = new Map<NodeId, TokenBucket>();
+  private readonly peers = new Map<NodeId, PeerState>();
   private nonce = 0;
   private isStopped = false;
 
@@ -49,9 +62,27 @@ export class HistoryRequests {
   }
 
   /** Sends a request. Resolves to undefined if no reply arrives in time, or after `stop`. */
-  send(peer: Peer, request: SpanRequest): Promise<HistoryReply | undefined> {
-    if (this.isStopped) return Promise.resolve(undefined);
+  async send(peer: Peer, request: SpanRequest): Promise<HistoryReply | undefined> {
+    const { clock, timers } = this.context;
+    const state = this.peers.get(peer.id) ?? {
+      budget: new TokenBucket(1, BURST_S),
+      requestsPerSecond: REQUESTS_PER_SECOND_MIN,
+      silentUntilMs: 0,
+    };
+    this.peers.set(peer.id, state);
+    if (this.isStopped || clock.monotonicMs() < state.silentUntilMs) return undefined;
 
+    while (!state.budget.take(1 / state.requestsPerSecond, clock.monotonicMs())) {
+      await pause(timers, SECOND_MS / state.requestsPerSecond);
+    }
+
+    const reply = await this.exchange(peer, request);
+    state.requestsPerSecond = reply?.requestsPerSecond || REQUESTS_PER_SECOND_MIN;
+    if (reply === undefined) state.silentUntilMs = clock.monotonicMs() + SILENT_MS;
+    return reply;
+  }
+
+  private exchange(peer: Peer, request: SpanRequest): Promise<HistoryReply | undefined> {
     this.nonce += 1;
     const { nonce } = this;
     return new Promise((resolve) => {
@@ -80,17 +111,11 @@ export class HistoryRequests {
     if (message?.type === "reply") {
       const pending = this.pending.get(message.nonce);
       if (pending?.peer === from) pending.finish(message);
-    } else if (message?.type === "request" && this.takeToken(from)) {
-      const reply = encodeHistoryMessage(this.segmentServer.answer(message));
+    } else if (message?.type === "request") {
+      const answer = this.segmentServer.answer(message);
+      const reply = encodeHistoryMessage({ ...answer, requestsPerSecond: REQUESTS_PER_SECOND });
       // The peer has just reached us over a connection, so we need no addresses to reply.
       mesh.sendDirectMessage({ id: from, addresses: [] }, reply);
     }
-  }
-
-  private takeToken(peer: NodeId): boolean {
-    const bucket = this.rateLimits.get(peer) ?? new TokenBucket(REQUESTS_PER_SECOND, REQUEST_BURST);
-    if (this.rateLimits.size >= PEERS_MAX) this.rateLimits.clear();
-    this.rateLimits.set(peer, bucket);
-    return bucket.take(1, this.context.clock.monotonicMs());
   }
 }

@@ -32,7 +32,7 @@ export class SegmentServer {
   private readonly cachedHeads = new Map<string, ReadonlyMap<string, SegmentHead>>();
 
   constructor(
-    private readonly index: SeriesIndex,
+    readonly index: SeriesIndex,
     readonly file: HistoryFile,
     private readonly segments: SegmentStore,
     private readonly hash: Hash,
@@ -45,6 +45,14 @@ export class SegmentServer {
     return this.index
       .ofOrigin(origin)
       .flatMap(({ number: series }) => this.file.heads({ ...range, series }));
+  }
+
+  /** Whether any segment of a span is stored. */
+  hasSegments({ origin, tier, startMs: fromMs }: SpanId): boolean {
+    const range = { tier, fromMs, toMs: fromMs + 1 };
+    return this.index
+      .ofOrigin(origin)
+      .some(({ number: series }) => this.file.heads({ ...range, series }).length > 0);
   }
 
   manifest(span: SpanId, heads = this.heads(span)): SpanManifest {

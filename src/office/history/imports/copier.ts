@@ -14,7 +14,7 @@ import { importTable } from "../tables.ts";
 import type { BlockStore } from "./block-store.ts";
 import { restoreBlock } from "./blocks.ts";
 
-/** This keeps a Pi within the rate of requests that its neighbours accept. */
+/** Each reply is synced to the SD card, so this pause leaves time for other work. */
 const REQUEST_PAUSE_MS = 100;
 /** If no neighbour has the next block, the time until the next attempt doubles up to this. */
 const RETRY_MS_MAX = MINUTE_MS;
@@ -59,6 +59,11 @@ export class ImportCopier {
       neighbours: replies.length,
       copies: replies.filter(({ length }) => length > 0).length,
     };
+  }
+
+  /** Whether no neighbour has had an import's next block for a while. */
+  isStalled(id: string): boolean {
+    return this.retries.get(id)?.waitMs === RETRY_MS_MAX;
   }
 
   private countMissing(id: string): number {

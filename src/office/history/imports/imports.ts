@@ -12,6 +12,8 @@ import { messageOf, pause } from "#base/time/deadline";
 import { MINUTE_MS, type Millis } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
 import { instant } from "#feature/fields";
+import type { Span } from "../charts.ts";
+import type { Gap } from "../exchange/catch-up.ts";
 import type { HistoryRequests } from "../exchange/requests.ts";
 import type { ImportDocument } from "../schemas.ts";
 import type { HistoryFile } from "../storage/file-port.ts";
@@ -86,11 +88,16 @@ export class Imports {
     });
   }
 
-  /**
-   * Whether this Pi is receiving imported readings right now, so that its charts may still grow.
-   */
-  get isCopying(): boolean {
-    return this.isCatchingUp && !this.hasEverything();
+  /** Says whether imported readings of a period are missing on this Pi, and why. */
+  findGap([fromMs, toMs]: Span): Gap | undefined {
+    const missing = importTable
+      .rows(this.context.replica)
+      .filter(({ value }) => value.fromMs < toMs && value.toMs >= fromMs)
+      .filter(({ key, value }) => this.file.countBlocks(key) < value.blocks);
+    if (missing.length === 0) return undefined;
+
+    const isStalled = this.lacksSpace || missing.every(({ key }) => this.copier.isStalled(key));
+    return isStalled ? "unavailable" : "fetching";
   }
 
   /** Makes the next call of `check` do its work, without waiting for `IDLE_CHECK_MS`. */
@@ -124,14 +131,9 @@ export class Imports {
     while (this.store.deleteSomeUnused()) await pause(this.context.timers, 0);
     await this.copier.fetchMissing();
 
-    const isIncomplete = !this.hasEverything();
+    const isIncomplete = this.findGap([0, Infinity]) !== undefined;
     this.lacksSpace = isIncomplete && !this.store.hasSpace();
     // Retry at the next call of `check`, unless the missing blocks wouldn't fit anyway.
     if (isIncomplete && !this.lacksSpace) this.noteChange();
-  }
-
-  private hasEverything(): boolean {
-    const rows = importTable.rows(this.context.replica);
-    return rows.every(({ key, value }) => this.file.countBlocks(key) >= value.blocks);
   }
 }

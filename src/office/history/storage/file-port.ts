@@ -62,9 +62,6 @@ export interface DayRow {
   readonly body: Uint8Array;
 }
 
-/** With `unrolled`, segments that haven't been rolled up yet are exempt from deletion. */
-export type Exemption = "unrolled" | "none";
-
 /** The readings of one kind from one sensor in one import. */
 export interface ImportedSeries extends Omit<SeriesName, "origin"> {
   /** The number of the series in this Pi's file. */
@@ -147,8 +144,8 @@ export interface HistoryFile {
   segments(range: SpanRange): readonly SegmentRow[];
   /** Like `segments`, without the bodies. */
   heads(range: SpanRange): readonly SegmentHead[];
-  /** Returns the start times of the segments that are older than the newest `keepMax`. */
-  surplus(series: number, tier: Tier, keepMax: number, exempt: Exemption): readonly Millis[];
+  /** Returns the start times of the segments beyond the newest `keepMax` that need no roll-up. */
+  surplus(series: number, tier: Tier, keepMax: number): readonly Millis[];
   /** Returns the start times of this tier's spans that still need to be rolled up. */
   unrolled(series: number, tier: Tier): readonly Millis[];
   /** Returns the start times of all spans with segments, oldest first. Scans the tier's index. */

@@ -42,7 +42,7 @@ const HISTORY_STEPS: readonly Step[] = [
 
 /** The values of the column `sealed`. */
 const SEALS: readonly Seal[] = ["open", "sealed", "early"];
-/** How many deleted spans are remembered in each tier. This covers all that a Pi publishes. */
+/** How many deleted spans are remembered in each tier. Older ones aren't fetched either. */
 const DELETED_MAX = 128;
 /** Sizes are averaged over this many segments, so that daily segments include a weekend. */
 const SIZE_SAMPLES_MAX = 7;

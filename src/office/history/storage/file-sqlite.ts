@@ -23,7 +23,6 @@ import { fileIdOf } from "#mesh/store/sqlite";
 import type {
   BlockRange,
   DayRow,
-  Exemption,
   HistoryBatch,
   HistoryFile,
   HistoryState,
@@ -59,13 +58,19 @@ const CACHE_KIB_MAX = 256;
 const LOG_PAGES_MAX = 1000;
 /** The space left on the SD card for settings and logs, but at most half of what is available. */
 const RESERVE_BYTES = 64 * 2 ** 20;
+/** The history may grow to this size even if that takes more than half of the available space. */
+const LIMIT_BYTES_MIN = 512 * 2 ** 20;
+/** A larger limit is a multiple of this, so that it doesn't change with every other file. */
+const LIMIT_STEP_BYTES = 256 * 2 ** 20;
+/** This is within SQLite's limit on the number of pages. */
+const FILE_BYTES_MAX = 2 ** 39;
 const NO_SIZE: TierSize = { count: 0, meanBytes: 0 };
 
 export interface HistoryFileParts {
   readonly path: string;
   readonly log: Log;
-  /** Maximum size of the file. */
-  readonly bytesMax: number;
+  /** Maximum size of the file. By default, only the SD card limits it. */
+  readonly bytesMax?: number;
 }
 
 interface Connection {
@@ -139,17 +144,13 @@ export class SqliteHistory implements HistoryFile, Copyable {
     return rows.map(headOf);
   }
 
-  /**
-   * Returns the start times of the segments that are older than the newest `keepMax`. With the
-   * exemption "unrolled", it leaves out those that haven't been rolled up yet.
-   */
-  surplus(series: number, tier: Tier, keepMax: number, exempt: Exemption): readonly Millis[] {
+  surplus(series: number, tier: Tier, keepMax: number): readonly Millis[] {
     const fine = TIERS.indexOf(tier);
-    const coarser = exempt === "unrolled" ? coarserThan(tier) : undefined;
-    const spanMs = PLANS[coarser ?? tier].spanMs;
-    // The query only returns segments that have a roll-up in the `coarse` tier. Without an
-    // exemption, we pass the same tier twice, so each segment counts as its own roll-up.
-    const coarse = TIERS.indexOf(coarser ?? tier);
+    const coarser = coarserThan(tier) ?? tier;
+    const spanMs = PLANS[coarser].spanMs;
+    // The query only returns segments that have a roll-up in the `coarse` tier. For the coarsest
+    // tier, we pass the same tier twice, so each segment counts as its own roll-up.
+    const coarse = TIERS.indexOf(coarser);
     return this.read((sql) => sql.surplus.all({ series, fine, coarse, spanMs, keepMax }), []);
   }
 
@@ -188,16 +189,24 @@ export class SqliteHistory implements HistoryFile, Copyable {
     return this.read((sql) => sql.sizeOfDays.get(), undefined) ?? NO_SIZE;
   }
 
-  /** Returns how many bytes the history may use. A nearly full SD card lowers this limit. */
+  /**
+   * Returns how many bytes the history may use. That is half of the space that other files leave on
+   * the SD card, so that the copy for a backup still fits.
+   */
   capacity(): number {
-    const { path, bytesMax } = this.parts;
-    return this.read(() => {
-      const { db } = this.connected();
-      const availableBytes = statSync(path).size + freeBytesAt(path);
-      const allowed = availableBytes - Math.min(RESERVE_BYTES, availableBytes / 2);
-      // The file never shrinks, so a limit below its size wouldn't free any space on the SD card.
-      return Math.floor(Math.min(bytesMax, Math.max(allocatedBytes(db), allowed)));
-    }, bytesMax);
+    const { path, bytesMax = FILE_BYTES_MAX } = this.parts;
+    return this.read(
+      () => {
+        const { db } = this.connected();
+        const availableBytes = statSync(path).size + freeBytesAt(path);
+        const half = Math.floor(availableBytes / 2 / LIMIT_STEP_BYTES) * LIMIT_STEP_BYTES;
+        const unreserved = availableBytes - Math.min(RESERVE_BYTES, availableBytes / 2);
+        const allowed = Math.min(unreserved, Math.max(LIMIT_BYTES_MIN, half));
+        // The file never shrinks, so a limit below its size wouldn't free any space on the SD card.
+        return Math.floor(Math.min(bytesMax, Math.max(allocatedBytes(db), allowed)));
+      },
+      Math.min(bytesMax, LIMIT_BYTES_MIN),
+    );
   }
 
   day(startMs: Millis): DayRow | undefined {
@@ -244,7 +253,7 @@ export class SqliteHistory implements HistoryFile, Copyable {
    */
   private write(batch: HistoryBatch): void {
     const { db, statements, write } = this.connected();
-    const { path, bytesMax } = this.parts;
+    const { path, bytesMax = FILE_BYTES_MAX } = this.parts;
     const freeBytes = freeBytesAt(path);
     const isNearlyFull = freeBytes < RESERVE_BYTES;
     const availableBytes = isNearlyFull ? statSync(path).size + freeBytes : Infinity;
@@ -283,7 +292,7 @@ export class SqliteHistory implements HistoryFile, Copyable {
   }
 
   private connect(): Connection {
-    const { path, bytesMax } = this.parts;
+    const { path, bytesMax = FILE_BYTES_MAX } = this.parts;
     if (!existsSync(path)) {
       // Delete leftover files, because SQLite would apply an old WAL to the new database.
       for (const end of FILE_ENDS) rmSync(path + end, { force: true });

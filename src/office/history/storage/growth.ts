@@ -7,8 +7,7 @@
 
 import { type Clock, DAY_MS } from "#base/time/time";
 import type { HistoryFile, TierSize } from "./file-port.ts";
-import type { RetentionLimits } from "./retention.ts";
-import type { SeriesName } from "./segment.ts";
+import type { Retention } from "./retention.ts";
 import type { SeriesIndex } from "./series-index.ts";
 import { PLANS, REPORT_DAYS, TIERS } from "./tiers.ts";
 
@@ -31,7 +30,7 @@ interface GrowthParts {
   readonly file: HistoryFile;
   readonly index: SeriesIndex;
   readonly clock: Clock;
-  retention(series: SeriesName): RetentionLimits;
+  retention(): Retention;
 }
 
 /**
@@ -59,7 +58,7 @@ export function* estimateGrowth({
     .starts("minute")
     .filter((atMs) => atMs <= clock.wallMs())
     .slice(-RECENT_DAYS);
-  for (const { number: series, name } of index.all()) {
+  for (const { number: series } of index.all()) {
     const recent = {
       series,
       tier: "minute",
@@ -69,7 +68,7 @@ export function* estimateGrowth({
     // A series without recent readings has ended, and won't grow any more.
     if (file.heads(recent).length === 0) continue;
 
-    const { keepMax } = retention(name);
+    const keepMax = retention();
     const minutes = file.sizeOf(series, "minute");
     // The first day is usually incomplete, so wait for a second one.
     hasWholeDay ||= minutes.count >= Math.min(2, keepMax.minute);

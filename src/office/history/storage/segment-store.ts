@@ -26,6 +26,9 @@ import type { SeriesState } from "./series-index.ts";
 import { finerThan, PLANS, type Tier } from "./tiers.ts";
 
 export class SegmentStore {
+  /** How many damaged segments have been deleted. */
+  damagedCount = 0;
+
   constructor(
     private readonly file: HistoryFile,
     private readonly hash: Hash,
@@ -150,7 +153,8 @@ export class SegmentStore {
     }
 
     // Delete the damaged segment, so that it is fetched from a peer again.
-    this.file.commit({ drop: [{ series: state.number, tier, startMs }] });
+    const drop = [{ series: state.number, tier, startMs }];
+    if (this.file.commit({ drop }).ok) this.damagedCount += 1;
     return undefined;
   }
 }

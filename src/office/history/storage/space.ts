@@ -24,16 +24,13 @@ import type { HistorySpaceDocument } from "../schemas.ts";
 import type { Steps } from "../slices.ts";
 import type { HistoryFile, SegmentId, SegmentRow, TierSpan } from "./file-port.ts";
 import { daysUntil, estimateGrowth, type Growth } from "./growth.ts";
-import type { RetentionLimits } from "./retention.ts";
-import type { SeriesName } from "./segment.ts";
+import type { Retention } from "./retention.ts";
 import type { SegmentStore } from "./segment-store.ts";
 import type { SeriesIndex, SeriesState } from "./series-index.ts";
 import { finerThan, PLANS, spanStart, TIERS, type Tier } from "./tiers.ts";
 
 /** Above this share of the capacity, old spans are deleted. */
 const FULL_SHARE = 0.9;
-/** Replaces `FULL_SHARE` while a chart or a report is reading the spans that it has fetched. */
-const URGENT_SHARE = 0.95;
 /** Keeps commits small enough for SQLite's write-ahead log, which can't grow on a full card. */
 const DROPS_PER_COMMIT = 16;
 /** Earlier times come from a clock that was never set. */
@@ -47,10 +44,10 @@ interface Stage {
    * Selects the segments that this stage deletes.
    * - `dispensable`: all except this node's own segments that have no published roll-up, because
    *   peers still need those.
-   * - `refetched`: the same, but only in spans that were deleted before.
+   * - `leftover`: the same, but only in spans whose other segments were deleted before.
    * - `all`: every segment.
    */
-  readonly deletes: "refetched" | "dispensable" | "all";
+  readonly deletes: "leftover" | "dispensable" | "all";
   /**
    * Skips the stage while raw and minute segments fill most of the file. Otherwise, a flood of
    * readings could push out years of hourly history.
@@ -66,8 +63,8 @@ interface Stage {
  * of ten days in the hour tier.
  */
 const STAGES: readonly Stage[] = [
-  { tier: "minute", keepNewest: 1, deletes: "refetched" },
-  { tier: "raw", keepNewest: 1, deletes: "refetched" },
+  { tier: "minute", keepNewest: 1, deletes: "leftover" },
+  { tier: "raw", keepNewest: 1, deletes: "leftover" },
   { tier: "minute", keepNewest: 8, deletes: "dispensable" },
   { tier: "raw", keepNewest: 25, deletes: "dispensable" },
   { tier: "hour", keepNewest: 3, deletes: "all", isSkippedInFlood: true },
@@ -86,7 +83,7 @@ interface SpaceParts {
   readonly index: SeriesIndex;
   readonly clock: Clock;
   readonly clocks: OriginClocks;
-  retention(series: SeriesName): RetentionLimits;
+  retention(): Retention;
 }
 
 export class Space {
@@ -98,7 +95,6 @@ export class Space {
   private measureAtMs: Millis = 0;
   private pollAtMs: Millis = 0;
   private retryAtMs: Millis = 0;
-  private sparedUntilMs: Millis = 0;
 
   constructor(private readonly parts: SpaceParts) {}
 
@@ -115,7 +111,7 @@ export class Space {
 
   /**
    * Whether any of a tier's data was deleted in a period, which is one span by default. Deleting a
-   * span also deletes its finer tiers. Catching up with peers must not fetch such data back.
+   * span also deletes its finer tiers.
    */
   isDeleted({ tier, startMs }: TierSpan, lengthMs = PLANS[tier].spanMs): boolean {
     return this.deletedSpans.some((gone) => {
@@ -125,9 +121,30 @@ export class Space {
     });
   }
 
-  /** Postpones deletions for this long, unless they are urgent, so fetched spans can be read. */
-  spareFor(spanMs: Millis): void {
-    this.sparedUntilMs = Math.max(this.sparedUntilMs, this.parts.clock.monotonicMs() + spanMs);
+  /**
+   * Whether a span must not be fetched, because it or a newer span was deleted. An older span would
+   * only be the next to go.
+   */
+  isDropped({ tier, startMs }: TierSpan): boolean {
+    const nowMs = this.parts.clock.wallMs();
+    return this.deletedSpans.some((gone) => {
+      const { spanMs } = PLANS[gone.tier];
+      // A span in the future was deleted while the clock was wrong.
+      const isOlder = gone.startMs <= nowMs && startMs < gone.startMs + spanMs;
+      return isOlder && spanMs >= PLANS[tier].spanMs;
+    });
+  }
+
+  /** Whether hourly values from this time on were dropped, although the retention keeps them. */
+  cutsInto(fromMs: Millis): boolean {
+    const { clock, retention } = this.parts;
+    const keptFromMs = clock.wallMs() - retention().hour * PLANS.hour.spanMs;
+    return this.isDropped({ tier: "hour", startMs: Math.max(fromMs, keptFromMs) });
+  }
+
+  /** Whether `free` has to make space before more is stored. */
+  mustFree(): boolean {
+    return this.parts.clock.monotonicMs() >= this.retryAtMs && this.isShortOfSpace();
   }
 
   /** Whether `free` has work. Polls once a minute, because the journal and the card fill slowly. */
@@ -141,7 +158,7 @@ export class Space {
   /** Deletes old spans until there is space again. */
   *free(): Steps {
     const { file, clock } = this.parts;
-    if (clock.monotonicMs() < this.retryAtMs || !this.isShortOfSpace()) return;
+    if (!this.mustFree()) return;
 
     const bytes = file.state().bytes;
     for (const stage of STAGES) {
@@ -177,7 +194,7 @@ export class Space {
   }
 
   /** Describes the history's age, size and forecast for the API. */
-  document(): HistorySpaceDocument {
+  document(): Omit<HistorySpaceDocument, "complete" | "progress"> {
     const { file, index } = this.parts;
     const { raw, minute, hour } = this.firstMs;
     // Hours that are still being recorded ("open") count too.
@@ -223,9 +240,8 @@ export class Space {
   }
 
   private isShortOfSpace(): boolean {
-    const { file, clock } = this.parts;
-    const share = clock.monotonicMs() < this.sparedUntilMs ? URGENT_SHARE : FULL_SHARE;
-    return file.state().bytes > file.capacity() * share;
+    const { file } = this.parts;
+    return file.state().bytes > file.capacity() * FULL_SHARE;
   }
 
   /** Whether raw and minute segments take up more than half of the file. */
@@ -261,7 +277,7 @@ export class Space {
     );
     return starts.filter(
       (startMs) =>
-        !newest.includes(startMs) && (deletes !== "refetched" || this.isDeleted({ tier, startMs })),
+        !newest.includes(startMs) && (deletes !== "leftover" || this.isDeleted({ tier, startMs })),
     );
   }
 
@@ -295,7 +311,7 @@ export class Space {
    * is needed. Returns undefined if the series has nothing in the span, or keeps it in this stage.
    */
   private planDeletion(state: SeriesState, { tier, startMs }: TierSpan, { deletes }: Stage) {
-    const { self, file, segments, retention } = this.parts;
+    const { self, file, segments } = this.parts;
     const { number: series, name } = state;
     const range = { series, fromMs: startMs, toMs: startMs + PLANS[tier].spanMs };
     // Delete the finer segments too, or a part of the span would be rolled up from them again.
@@ -308,7 +324,7 @@ export class Space {
     const coarser = TIERS.slice(TIERS.indexOf(tier) + 1).find(
       (candidate) => !this.isDeleted({ tier: candidate, startMs }, PLANS[tier].spanMs),
     );
-    if (coarser === undefined || retention(name).keepMax[coarser] === 0) return { drop };
+    if (coarser === undefined) return { drop };
 
     const fromMs = spanStart(coarser, startMs);
     const [rollUp] = file.heads({ series, tier: coarser, fromMs, toMs: fromMs + 1 });

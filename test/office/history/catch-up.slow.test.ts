@@ -1,0 +1,181 @@
+import assert from "node:assert/strict";
+import { mkdtempSync } from "node:fs";
+import { join } from "node:path";
+import test, { type TestContext } from "node:test";
+import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { writeSeries } from "#demo/past";
+import { toPublished } from "#office/history/exchange/publisher";
+import { HistoryRequests } from "#office/history/exchange/requests";
+import { historyFeature } from "#office/history/feature";
+import { bucketOf } from "#office/history/storage/bucket";
+import { SqliteHistory } from "#office/history/storage/file-sqlite";
+import { historyTable, olderHistoryTable } from "#office/history/tables";
+import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
+import { remove, TrustedOffice } from "../../trust/trusted-office.ts";
+
+const historyOf = (pi: MemoryPi) => pi.use(historyFeature);
+const todayOf = (pi: MemoryPi) => Math.floor(pi.context.clock.wallMs() / DAY_MS) * DAY_MS;
+
+/** Lets time pass in small steps, because each request takes at least one step. */
+async function run(office: MemoryOffice, spanMs: number): Promise<void> {
+  for (let ranMs = 0; ranMs < spanMs; ranMs += 25) await office.run(25);
+}
+
+/** Restarts a Pi with a history in which the lab has one reading a day. */
+async function addPast(pi: MemoryPi, days: number): Promise<void> {
+  const todayMs = todayOf(pi);
+  const readings = Array.from({ length: days }, (_, day) =>
+    bucketOf(todayMs - (days - day) * DAY_MS + HOUR_MS, 20),
+  );
+  const name = { origin: pi.host.id, sensor: "old", kind: "temperature", room: "lab" } as const;
+  const folder = mkdtempSync(join(pi.office.folder, "past"));
+  writeSeries(join(folder, "history.db"), [{ ...name, readings }], todayMs);
+
+  await pi.stop();
+  await pi.start(folder);
+  await run(pi.office, 30 * SECOND_MS);
+}
+
+async function labWithPast(t: TestContext, days: number) {
+  const office = new MemoryOffice(t);
+  const lab = await office.add("lab-pi", "lab");
+  await addPast(lab, days);
+  return { office, lab };
+}
+
+/** Returns how many of the last days a Pi shows, and whether it calls that complete. */
+async function chart(pi: MemoryPi, days: number) {
+  const span = { fromMs: todayOf(pi) - days * DAY_MS, toMs: todayOf(pi), stepMs: DAY_MS };
+  const view = await pi.office.wait(
+    historyOf(pi).chart({ room: "lab", kind: "temperature", ...span }),
+  );
+  return [view.points.length, view.complete];
+}
+
+test("a new Pi fetches the newest hourly values first, and each span only once", async (t) => {
+  const { office, lab } = await labWithPast(t, 100);
+  const { mock } = t.mock.method(HistoryRequests.prototype, "send");
+  const hall = await office.add("hall-pi", "hall");
+  await run(office, 30 * SECOND_MS);
+  assert.deepEqual(await chart(hall, 100), [100, true]);
+  assert.deepEqual(olderHistoryTable.rows(lab.context.replica), []);
+
+  const requests = () =>
+    mock.calls.flatMap(({ arguments: [, sent] }) => (sent?.wanted === "manifest" ? sent : []));
+  const hourly = requests().filter(({ tier }) => tier === "hour");
+  assert.deepEqual(
+    requests().slice(0, 10),
+    hourly.toSorted((a, b) => b.startMs - a.startMs),
+  );
+
+  mock.resetCalls();
+  await hall.stop();
+  await hall.start(hall.context.config.dataDir);
+  await run(office, 30 * SECOND_MS);
+  assert.deepEqual(requests(), []);
+});
+
+test("a longer retention reaches a new Pi, even after the measuring Pi was removed", async (t) => {
+  const office = new TrustedOffice(t);
+  const first = await office.first();
+  const lab = await office.admit(first, "lab");
+  await first.setOffice({ history: { hours: "5y" } });
+  await office.agree([first, lab]);
+  await addPast(lab, 1_500);
+  await remove(first, lab);
+  await run(office, 10 * SECOND_MS);
+
+  const late = await office.admit(first, "late");
+  await run(office, 30 * SECOND_MS);
+  assert.deepEqual(await chart(late, 1_500), [1_500, true]);
+});
+
+test("history that only an offline Pi has is missing, and arrives when that Pi returns", async (t) => {
+  const { office, lab } = await labWithPast(t, 20);
+  t.mock.method(lab.context.mesh, "sendDirectMessage", () => {});
+  const hall = await office.add("hall-pi", "hall");
+  await run(office, 10 * SECOND_MS);
+  await lab.stop();
+  assert.equal(historyOf(hall).progress(), 0);
+
+  await run(office, 5 * MINUTE_MS);
+  assert.deepEqual(await chart(hall, 20), [0, false]);
+  assert.equal(historyOf(hall).isFetching(), false);
+
+  await lab.start(lab.context.config.dataDir);
+  await run(office, 20 * SECOND_MS);
+  assert.deepEqual(await chart(hall, 20), [20, true]);
+});
+
+test("history is found on a Pi that isn't a neighbour, while the measuring Pi is dead", async (t) => {
+  const { office, lab } = await labWithPast(t, 20);
+  for (let number = 0; number < 9; number++) await office.add(`pi-${number}`, "hall");
+  await run(office, 30 * SECOND_MS);
+  lab.kill();
+
+  const late = await office.add("late-pi", "attic");
+  const { send } = HistoryRequests.prototype;
+  function denyIfNeighbour(this: HistoryRequests, ...[peer, request]: Parameters<typeof send>) {
+    const isNeighbour = late.context.overlay.membership.views.active.has(peer.id);
+    return send.call(this, peer, isNeighbour ? { ...request, startMs: 0 } : request);
+  }
+  t.mock.method(HistoryRequests.prototype, "send", denyIfNeighbour);
+  await run(office, MINUTE_MS);
+  assert.deepEqual(await chart(late, 20), [20, true]);
+});
+
+test("hours that every Pi has lost don't leave the history incomplete", async (t) => {
+  const { office, lab } = await labWithPast(t, 3);
+  const hall = await office.add("hall-pi", "hall");
+  const lost = [1, 2].map((hours) => ({
+    startMs: todayOf(lab) - hours * HOUR_MS,
+    hash: new Uint8Array(32),
+  }));
+  historyTable.set(lab.context, "raw", toPublished("raw", lost));
+  await run(office, 5 * SECOND_MS);
+  assert.equal(historyOf(hall).isComplete(), false);
+
+  await run(office, 30 * SECOND_MS);
+  for (const pi of office.pis) assert.ok(historyOf(pi).isComplete());
+});
+
+test("the history stays complete while an hour and a day end", async (t) => {
+  const { office, lab } = await labWithPast(t, 3);
+  const hall = await office.add("hall-pi", "hall");
+  await run(office, 20 * SECOND_MS);
+  const stepMs = todayOf(lab) + DAY_MS - 10 * SECOND_MS - lab.context.clock.wallMs();
+  for (const { host } of office.pis) host.parts.clock.step(stepMs);
+
+  for (let turn = 0; turn < 400; turn++) {
+    if (turn % 20 === 0) for (const pi of office.pis) pi.measure(20 + (turn % 3));
+    await office.run(100);
+    for (const pi of office.pis) assert.ok(historyOf(pi).isComplete(), `turn ${turn}`);
+  }
+  const sealedOn = (pi: MemoryPi) =>
+    historyOf(pi)
+      .segments("hall", "temperature")
+      .filter(({ sealed }) => sealed);
+  assert.ok(sealedOn(hall).some(({ tier }) => tier === "minute"));
+  assert.deepEqual(sealedOn(lab), sealedOn(hall));
+});
+
+test("a new Pi with a small card keeps the newest part, says so, and stops fetching", async (t) => {
+  const { office } = await labWithPast(t, 700);
+  const { capacity } = SqliteHistory.prototype;
+  t.mock.method(SqliteHistory.prototype, "capacity", function (this: SqliteHistory) {
+    const isSmall = JSON.stringify(this, ["parts", "path"]).includes("small-pi");
+    return isSmall ? 26 * 1024 : capacity.call(this);
+  });
+  const small = await office.add("small-pi", "hall");
+  await run(office, 2 * MINUTE_MS);
+
+  const { mock } = t.mock.method(HistoryRequests.prototype, "send");
+  await small.stop();
+  await small.start(small.context.config.dataDir);
+  await run(office, MINUTE_MS);
+  assert.ok(mock.calls.every(({ arguments: [, sent] }) => sent?.wanted !== "manifest"));
+  assert.deepEqual(await chart(small, 100), [100, true]);
+
+  const { complete, progress, outlook } = historyOf(small).space();
+  assert.deepEqual([complete, progress, outlook], [false, null, "full"]);
+});
