@@ -11,6 +11,7 @@ import { explainInEnglish, type Reason } from "#office/control/shared/actuator-r
 import type { NextChangeDocument } from "#office/thermostats/schemas";
 import { explainNextChange, type NextChangeFormat } from "#office/thermostats/shared/next-change";
 import { officeClock } from "#office/thermostats/shared/states";
+import type { NodeApiOptions } from "./connect.ts";
 
 const MINUTE_S = 60;
 const HOUR_S = 3_600;
@@ -154,6 +155,14 @@ interface TitledRoom {
 /** Quotes an argument if necessary, so that the user can paste a suggested command into a shell. */
 export function forShell(text: string): string {
   return /^[\w@%+:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
+}
+
+/** Returns a command for the same Pi. It leaves out the token, which must stay out of logs. */
+export function formatCommand(words: readonly string[], { node, data }: NodeApiOptions): string {
+  const all = [...words];
+  if (node !== undefined) all.push("--node", node);
+  if (data !== undefined) all.push("--data", data);
+  return `watercooler ${all.map(forShell).join(" ")}`;
 }
 
 /** Returns a title with indented lines under it, or an empty string if there are no lines. */

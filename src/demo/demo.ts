@@ -13,7 +13,7 @@ import { rootSocket } from "#api/http/root-socket";
 import { builtFile } from "#base/built-file";
 import type { NodeId } from "#base/id";
 import { listenError } from "#base/network/listen";
-import { parseCorrection } from "#base/readings/files/corrections";
+import { type NamedColumns, parseCorrection } from "#base/readings/files/corrections";
 import { explanationText } from "#base/readings/files/explanation-text";
 import type { Explanation } from "#base/readings/files/interpret";
 import type { DateOrder } from "#base/readings/files/times";
@@ -54,7 +54,7 @@ const MEET_MS_MAX = 120 * SECOND_MS;
 const MEET_POLL_MS = 100;
 const PROGRESS_MS = 5 * SECOND_MS;
 
-export interface DemoOptions {
+export interface DemoOptions extends NamedColumns {
   readonly nodes: number;
   /** Simulates 60 rooms, instead of one room for each Pi. */
   readonly large?: true | undefined;
@@ -172,7 +172,7 @@ export async function runDemo(options: DemoOptions, deps: DemoPorts): Promise<nu
 
 /** Loads the recording, if there is one, and prints how it was understood. */
 async function loadAndExplainRecording(
-  { recording, column = [], dateOrder, dryRun, onReady }: DemoOptions,
+  { recording, column = [], roomColumn, timeColumn, dateOrder, dryRun, onReady }: DemoOptions,
   { signal, stdout, stderr }: DemoPorts,
 ): Promise<Recording | undefined> {
   if (recording === undefined) return undefined;
@@ -184,7 +184,8 @@ async function loadAndExplainRecording(
   };
   // The demo's office is in this computer's time zone.
   const { timeZone } = Intl.DateTimeFormat().resolvedOptions();
-  const corrections = { columns: column.map(parseCorrection), dateOrder, timeZone };
+  const columns = column.map(parseCorrection);
+  const corrections = { columns, roomColumn, timeColumn, dateOrder, timeZone };
   return loadRecording(recording, corrections, { signal, stderr, explain });
 }
 

@@ -84,7 +84,7 @@ test("the demo refuses a malformed recording, and plays a folder of files in eve
   const { files, meanOfDay } = buildRecordings(thisHourMs - 400 * DAY_MS);
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
 
-  const corrected = [...command, "--column", "T2:room=Attic"];
+  const corrected = [...command, "--column", "T2:room=Attic", "*1:room=Room 1"];
   const dry = await run([...corrected, "--dry-run"]);
   assert.equal(dry.code, 0);
   assert.match(dry.stdout, /T2 +Attic +temperature +°F \(assumed\)/);

@@ -19,8 +19,13 @@ test("history import previews a file, stores it once, and can be undone", async 
   const unknown = join(folder(context), "unknown.csv");
   writeFileSync(unknown, `time,field1\n${day},20`);
 
+  const refused = await lab.cli("history", "import", file, "--yes");
+  assert.equal(refused.code, 2);
+  assert.match(refused.stderr, /--room ROOM\n.*--room-column .*\n.*--column 'Lab temp:room=ROOM'/);
+
+  const rooms = ["--room", "Lab", "--column", "Attic CO2:room=Attic"];
   const importFile = (...words: string[]) =>
-    lab.cli("history", "import", file, "--time-zone", "Asia/Tokyo", ...words);
+    lab.cli("history", "import", file, "--time-zone", "Asia/Tokyo", ...rooms, ...words);
   const list = async () => JSON.parse((await lab.cli("history", "imports", "--json")).stdout);
   const means = async () => {
     const query = `room=lab&kind=temperature&step=1h&from=${day}T11:00:00Z&to=${day}T14:00:00Z`;
@@ -31,19 +36,20 @@ test("history import previews a file, stores it once, and can be undone", async 
   assert.match(stdout, /Lab temp +Lab +temperature +°F \(assumed\)/);
   assert.match(stdout, /Skipped 1 row on line 3: "noon"/);
   assert.match(stdout, /Existing rooms: Lab\nRooms that will be added: Attic\n/);
-  assert.match(stdout, /1 reading is too old.*\n1 reading is dated in the future.*\n2 readings/);
+  assert.match(stdout, /1 reading is dated in the future.*\n3 readings/);
   assert.equal((await importFile()).code, 2);
   assert.equal((await importFile(unknown, "--yes")).code, 1);
   assert.deepEqual(await list(), []);
 
   const imported = await importFile("--yes");
   const [, id = ""] =
-    /history imports remove (\S+)"/.exec(imported.stdout) ?? assert.fail(imported.stderr);
+    /history imports remove ([^\s"]+)/.exec(imported.stdout) ?? assert.fail(imported.stderr);
+  assert.match(imported.stdout, /\w\/#\/compare\?kind=temperature&period=year&until=/);
   assert.equal((await means())?.[0], 20);
 
   const again = JSON.parse((await importFile("--yes", "--json")).stdout);
   assert.equal(again.imports[0].outcome, "already-imported");
-  assert.match((await lab.cli("history", "imports")).stdout, /old\.csv\.gz +2 /);
+  assert.match((await lab.cli("history", "imports")).stdout, /old\.csv\.gz +3 /);
 
   assert.equal((await lab.cli("history", "imports", "remove", id)).code, 0);
   assert.deepEqual([await list(), await means()], [[], []]);
@@ -56,7 +62,7 @@ test("history import uses the office's time zone, and stops cleanly at Ctrl-C", 
     "/v1/import-uploads": () => {},
   });
   const file = join(folder(context), "lab.csv");
-  writeFileSync(file, "time,temp\n2026-03-24 09:00,21");
+  writeFileSync(file, "time,room,temp\n2026-03-24 09:00,lab,21");
 
   const cli = start(context, ["history", "import", file, "--yes", "--node", url], { TZ: "UTC" });
   await until("the upload starts", () => asked.includes("/v1/import-uploads"));

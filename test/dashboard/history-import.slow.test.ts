@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { gzipSync } from "node:zlib";
-import { DAY_MS } from "#base/time/time";
 import type { HistoryDocument } from "#office/history/schemas";
 import { RealOffice } from "../support/real-office.ts";
 import { skip, WALL } from "./chromium.ts";
@@ -18,8 +17,7 @@ test("an administrator corrects a file, imports it into a new office, and undoes
   const olivia = await office.addAdministrator();
 
   // The third day of a month could also be a day in March.
-  const past = new Date(Date.now() - 40 * DAY_MS);
-  const date = `3/${past.getUTCMonth() + 1}/${past.getUTCFullYear()}`;
+  const date = "3/7/1999";
   const rows = Array.from({ length: 12 }, (_, hour) => `"${date} ${8 + hour}:00",41,45,3`);
   const buffer = gzipSync(["time,T1,RH_1,T_out", ...rows, "noon,41,45,3"].join("\n"));
 
@@ -39,6 +37,11 @@ test("an administrator corrects a file, imports it into a new office, and undoes
   await dialog.getByLabel("Date order").selectOption("dmy");
   const column = dialog.getByRole("group", { name: "T1", exact: true });
   await column.getByLabel(/^Unit/).selectOption("°F");
+  await dialog.getByText("Which room do these readings belong to?").waitFor();
+  assert.ok(await submit.isDisabled());
+
+  await dialog.getByLabel("Room for this file").fill("Room 1");
+  await page.keyboard.press("Tab");
   await dialog.getByText("24 readings can be imported").waitFor();
   await column.getByLabel(/^Room/).fill("Cellar");
   await page.keyboard.press("Tab");
@@ -51,7 +54,7 @@ test("an administrator corrects a file, imports it into a new office, and undoes
   await submit.click();
   await dialog.getByText("Imported 12 readings from logger.csv.gz").waitFor();
   const history = await lab.get<HistoryDocument>(
-    "/v1/history?room=cellar&kind=temperature&from=-90d",
+    "/v1/history?room=cellar&kind=temperature&from=1999-07-01&to=1999-07-05",
   );
   assert.equal(history?.points[0]?.[1], 5);
 

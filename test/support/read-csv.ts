@@ -22,5 +22,10 @@ export async function readCsvText(
   const rows = series.flatMap(({ room, kind, times, values }) =>
     [...times].map((atMs, at) => ({ atMs, room, kind, value: values[at] })),
   );
-  return { rows, explanation, warnings: explanation.skipped.map((one) => skippedText(one, "en")) };
+  return {
+    rows,
+    series,
+    explanation,
+    warnings: explanation.skipped.map((one) => skippedText(one, "en")),
+  };
 }

@@ -134,8 +134,6 @@ const NUMBER_AND_UNIT = /^([+-]?[.,]?\d(?:[\d.,]*\d)?\.?(?:e[+-]?\d+)?)[\s,;]*([
 const UNIT = /^\D*(m3)?$/;
 /** A number with both a thousands separator and decimals, such as "1,013.2" or "1.013,2". */
 const GROUPED = /^[+-]?\d{1,3}((,\d{3})+\.|(\.\d{3})+,)\d+$/;
-/** A CO₂ value such as "1.200". Air never has 1.2 ppm, so the separator must mark thousands. */
-const GROUPED_CO2 = /^[1-9]\d?[.,]\d{3}$/;
 
 export interface WrittenValue {
   /** The number as it was written, not converted. A state is 1 or 0, and 1 is a closed contact. */
@@ -174,7 +172,7 @@ export function readValue(kind: Kind, text: string): Result<WrittenValue> {
 
   const [, digits = "", unit = ""] =
     NUMBER_AND_UNIT.exec(trimmed.replace(/[℃℉]/, expandDegreeSymbol)) ?? [];
-  const value = parseNumber(kind, digits);
+  const value = parseNumber(digits);
   if (Number.isFinite(value) && UNIT.test(unit)) return ok({ value, unit });
   return err("is not a number. Enter a value such as 21.5");
 }
@@ -183,9 +181,8 @@ function expandDegreeSymbol(symbol: string): string {
   return symbol.normalize("NFKC");
 }
 
-function parseNumber(kind: Kind, digits: string): number {
+function parseNumber(digits: string): number {
   if (digits === "") return Number.NaN;
-  if (kind === "co2" && GROUPED_CO2.test(digits)) return Number(digits.replace(/[.,]/, ""));
 
   // Remove all separators except the last: "1.013,2" becomes "1013,2".
   const ungrouped = GROUPED.test(digits) ? digits.replace(/[.,](?=.*[.,])/g, "") : digits;

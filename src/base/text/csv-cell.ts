@@ -11,3 +11,8 @@ export function textCell(text: string) {
   if (/^-?\d+$/.test(text)) return text;
   return { value: text.replace(/(^|[;\t\r\n])(?=[\s"]*[=+\-@])/g, "$1'"), quoted: true };
 }
+
+/** Removes the apostrophes that `textCell` adds. */
+export function parseTextCell(cell: string): string {
+  return cell.replace(/(^|;)'(?=[\s"]*[=+\-@])/g, "$1");
+}

@@ -1,10 +1,10 @@
 // Loads a room's past activity, and shows it as bars below the room's chart: when the room was
 // heated, cooled and in use.
 
+import { PERIODS } from "#base/time/period-lengths";
 import type { ActivityDocument } from "#office/report/schemas";
 import { useRead } from "../connection/use-read.ts";
 import { Icon } from "../parts/icon.tsx";
-import { PERIODS } from "../parts/period-lengths.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { spanParameters } from "./history.ts";
 import { type ChartSpan, HOUR_S, lastNight, NIGHT_AGO_S_MAX } from "./office-time.ts";

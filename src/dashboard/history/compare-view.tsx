@@ -4,6 +4,7 @@
 import "./compare.css";
 import { useMemo, useState } from "preact/hooks";
 import { ROOM_KINDS, type RoomKind } from "#base/readings/kind";
+import { PERIODS } from "#base/time/period-lengths";
 import type { OfficeHistoryDocument } from "#office/history/schemas";
 import { useQueryChoice } from "../browser/address.ts";
 import { useIsSettled } from "../browser/timers.ts";
@@ -14,7 +15,6 @@ import { may, useUser } from "../connection/user.ts";
 import { Select, SmallButton } from "../parts/controls.tsx";
 import { EmptyState, PageTitle } from "../parts/layout.tsx";
 import { lazy } from "../parts/lazy.tsx";
-import { PERIODS } from "../parts/period-lengths.ts";
 import { compareNames } from "../texts/format.ts";
 import { useTexts } from "../texts/locale.ts";
 import { CsvButton } from "./csv-button.tsx";

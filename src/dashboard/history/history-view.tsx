@@ -5,6 +5,7 @@
 import "uplot/dist/uPlot.min.css";
 import "./chart.css";
 import { useEffect, useState } from "preact/hooks";
+import { PERIODS } from "#base/time/period-lengths";
 import { setQuery, useQuery, useQueryChoice } from "../browser/address.ts";
 import { nodeNowMs } from "../browser/node-clock.ts";
 import { ReadFailure, ReadStatus } from "../connection/read-status.tsx";
@@ -15,7 +16,6 @@ import { Segmented, Select, SmallButton } from "../parts/controls.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { EmptyState } from "../parts/layout.tsx";
 import { Menu, MenuItem } from "../parts/menu.tsx";
-import { PERIODS } from "../parts/period-lengths.ts";
 import { compareNames, type ReadingKind, roomName } from "../texts/format.ts";
 import { useTexts } from "../texts/locale.ts";
 import { Bands, useActivity } from "./activity.tsx";

@@ -1,6 +1,6 @@
 // The period that a chart shows, and the control for choosing it. The period is kept in the URL.
 
-import { PERIODS } from "../parts/period-lengths.ts";
+import { PERIODS } from "#base/time/period-lengths";
 import "./period.css";
 import { useMemo } from "preact/hooks";
 import { setQuery, useQuery } from "../browser/address.ts";
@@ -16,7 +16,7 @@ export interface ChartPeriod {
 }
 
 /** Earlier dates are ignored, because the field reports the years 2, 20 and 202 during typing. */
-const FIRST_DAY = "2000-01-01";
+const FIRST_DAY = "1970-01-01";
 
 const LENGTHS = Object.keys(PERIODS) as readonly ChartPeriod["length"][];
 

@@ -2,12 +2,12 @@
 
 import { isOfType } from "#base/problems/fault";
 import type { Problem } from "#base/problems/problem";
+import { PERIODS } from "#base/time/period-lengths";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { channelOf, deviceOfSensor } from "#office/devices/shared/device-id";
 import { withQuery } from "../browser/address.ts";
 import { nodeNowMs } from "../browser/node-clock.ts";
 import { deviceHref, roomHref } from "../browser/route.ts";
-import { PERIODS } from "../parts/period-lengths.ts";
 
 /** A chart begins at least this long before its alert, to show what led to it. */
 const BEFORE_MS = 30 * MINUTE_MS;

@@ -4,7 +4,9 @@
 import { basename } from "node:path";
 import { type Corrections, checkAllApply } from "#base/readings/files/corrections";
 import { readCsvFiles } from "#base/readings/files/from-disk";
+import { stemOfFile } from "#base/readings/files/heading";
 import type { Explanation } from "#base/readings/files/interpret";
+import { isRoomName, nameOfRoomKey } from "#base/text/room-name";
 import { SECOND_MS } from "#base/time/time";
 import type { RecordingDocument } from "../schemas.ts";
 import { daysToShift, shiftTrack, spanOfTracks } from "./shift.ts";
@@ -36,7 +38,7 @@ export async function loadRecording(
   corrections: Corrections,
   ports: RecordingPorts,
 ): Promise<Recording> {
-  const series = await readSeries(paths, corrections, ports);
+  const series = await readSeries(paths, { ...corrections, defaultRoom: nameAfterFile }, ports);
   if (series.length === 0) {
     throw new Error(
       "No readings were recognised in the recording. Use --column to specify what each column " +
@@ -50,6 +52,12 @@ export async function loadRecording(
   const ends_at = new Date(spanOfTracks(tracks).toMs).toISOString();
   const file = paths.map((path) => basename(path)).join(", ");
   return { tracks, document: { file, shifted_days: days, ends_at } };
+}
+
+/** The demo keeps nothing, so it doesn't ask for a room, and shows each file as one. */
+function nameAfterFile(path: string): string {
+  const name = nameOfRoomKey(stemOfFile(path)).trim();
+  return isRoomName(name) ? name : "Room";
 }
 
 async function readSeries(

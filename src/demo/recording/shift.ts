@@ -49,7 +49,7 @@ export function daysToShift(tracks: readonly Track[], nowMs: Millis): number {
 export function shiftTrack(track: Track, days: number): Track {
   const times = track.times.map((atMs) => daysLater(atMs, days));
   // When the clocks go forward, readings from two hours can land on the same times, so merge them.
-  return { ...track, ...combineTimes(track.kind, { times, values: track.values }) };
+  return { ...track, ...combineTimes(track.kind, { ...track, times }) };
 }
 
 /** Adds days to a time, and keeps its local time of day even if the clocks change in between. */

@@ -4,6 +4,7 @@
 import { groupBy } from "#base/group-by";
 import type { TimedValues } from "#base/readings/files/points";
 import { joinSeries, type SeriesPart } from "#base/readings/files/series";
+import { hasUnit } from "#base/readings/files/units";
 import type { Kind } from "#base/readings/kind";
 import { freshMs } from "#base/readings/validity";
 import { idStem } from "#base/text/readable-id";
@@ -57,7 +58,12 @@ export function numberedId(name: string, takenIds: readonly string[]): string {
  * Returns a track's last value at a time. Returns undefined before the first reading, or if the
  * last one is stale by then, which takes about two intervals.
  */
-export function valueAt({ times, values, intervalMs }: Track, atMs: Millis): number | undefined {
+export function valueAt(track: Track, atMs: Millis): number | undefined {
+  const { kind, times, values, intervalMs } = track;
   const last = times.findLastIndex((timeMs) => timeMs <= atMs);
-  return atMs < (times[last] ?? 0) + freshMs(intervalMs) ? values[last] : undefined;
+  const value = values[last];
+  if (value === undefined || atMs >= (times[last] ?? 0) + freshMs(intervalMs)) return undefined;
+
+  // An export has the means of states and counts, but a sensor can only send whole numbers.
+  return hasUnit(kind) ? value : Math.round(value);
 }

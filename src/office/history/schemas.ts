@@ -1,6 +1,7 @@
 // The request and response schemas of the API for charts, storage, exclusions and imports.
 
 import * as v from "valibot";
+import { SUMMARY_S_MAX } from "#base/readings/files/points";
 import { DAY_MS, SECOND_MS } from "#base/time/time";
 import {
   described,
@@ -192,7 +193,7 @@ export const importPreviewBody = v.pipe(
 
 /** The period, time zone and rooms that a client needs in order to preview a file. */
 export const importPreviewSchema = v.object({
-  oldest: described(time, "Readings from before this time are too old to keep."),
+  oldest: described(time, "The earliest time that can be stored, which is the start of 1970."),
   now: time,
   time_zone: described(v.string(), "The office's time zone."),
   rooms: list(
@@ -220,6 +221,8 @@ export const importUploadSchema = v.object({ id: v.string() });
 
 const DAY_S = DAY_MS / SECOND_MS;
 const offset = v.pipe(v.number(), v.minValue(0), v.maxValue(UPLOAD_DAYS_MAX * DAY_S));
+const duration = v.pipe(v.number(), v.minValue(0), v.maxValue(SUMMARY_S_MAX));
+const uploadedValues = v.pipe(v.array(v.number()), v.maxLength(UPLOAD_READINGS_MAX));
 
 export const uploadedReadingsBody = v.pipe(
   v.strictObject({
@@ -239,8 +242,16 @@ export const uploadedReadingsBody = v.pipe(
       `The time of each reading, in seconds after \`start\`, within ${UPLOAD_DAYS_MAX} days.`,
     ),
     values: described(
-      v.pipe(v.array(v.number()), v.maxLength(UPLOAD_READINGS_MAX)),
+      uploadedValues,
       "The value of each reading in the kind's standard unit. Use 1 for true and 0 for false.",
+    ),
+    summaries: optionalField(
+      v.strictObject({
+        durations_s: v.pipe(v.array(duration), v.maxLength(UPLOAD_READINGS_MAX)),
+        minimums: uploadedValues,
+        maximums: uploadedValues,
+      }),
+      "Send this if each value is the mean of a period that begins at its time, as in an export.",
     ),
   }),
   v.metadata({
@@ -261,7 +272,7 @@ export type UploadedReadings = v.InferOutput<typeof uploadedReadingsBody>;
 export const importResultSchema = v.object({
   outcome: word(["imported", "already-imported", "nothing-to-import"]),
   import: described(v.nullable(historyImportSchema), "The import that has the readings, if any."),
-  too_old: described(wholeNumber, "The number of readings that were too old to keep."),
+  too_old: described(wholeNumber, "The number of readings that were dated before 1970."),
   in_future: described(wholeNumber, "The number of readings that were dated in the future."),
 });
 export type ImportResultDocument = v.InferOutput<typeof importResultSchema>;

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
+import { parseCorrection } from "#base/readings/files/corrections";
 import { explanationText } from "#base/readings/files/explanation-text";
 import { readCsvText } from "../../support/read-csv.ts";
 
@@ -31,6 +32,7 @@ test("the other numbers show whether a separator marks thousands", async () => {
   ] as const) {
     assert.deepEqual((await read("light;temp", cells.split(" "))).values, expected, cells);
   }
+  assert.match((await read("co2_ppm", ["2.185", "1.83"])).preview, /2.185 ppm is not a possible/);
   assert.match((await read("light", ["950", "1,200"])).preview, /thousands or decimals/);
 });
 
@@ -50,10 +52,46 @@ test("zones and halves of the day count wherever they are written", async () => 
   await assert.rejects(readCsvText("a.csv", "Time (CST),temp\n2026-12-01 9:00,21"), /ambiguous/);
 });
 
-test("chips, fields, copies and foreign words don't become rooms", async () => {
-  const names = ["DHT22_temp", "SCD30 RH", "DS18B20 temp", "field1 (°C)", "Humedad", "Humidité"];
-  for (const name of names) assert.equal((await read(name, ["21"])).rows[0]?.room, "Lab", name);
-  assert.equal((await read("sensor;temp", ["DHT22;21"])).rows[0]?.room, "Lab");
+test("a room only comes from the user, a room column or an entity ID", async () => {
+  for (const [headings, cells, room] of [
+    ["Kitchen temp", "21", ""],
+    ["sensor;temp", "Device1;21", ""],
+    ["location;temp", "Hall;21", "Hall"],
+    ["entity_id;state", "sensor.hall_temperature;21", "Hall"],
+    ["entity_id;state", "sensor.bme280_temperature;21", ""],
+    ["entity_id;state", "sensor.temperature_2;21", ""],
+  ] as const) {
+    assert.equal((await read(headings, [cells])).rows[0]?.room, room, cells);
+  }
+  assert.match((await read("_field;_value;host", ["temp;21;a"])).preview, /aren't used: host/);
+});
+
+test("the user can name the columns of the time and the room", async () => {
+  const text = "saved,taken,host,temp\n2021-07-27 9:00,2021-07-26 10:00,studio,19";
+  await assert.rejects(readCsvText("a.csv", text), /time column: "saved", "taken"/);
+  await assert.rejects(readCsvText("a.csv", text, { timeColumn: "host" }), /doesn't contain/);
+  await assert.rejects(readCsvText("a.csv", text, { timeColumn: "when" }), /no column called/);
+
+  const expected = {
+    atMs: Date.UTC(2021, 6, 26, 10),
+    room: "studio",
+    kind: "temperature",
+    value: 19,
+  };
+  for (const file of [text, "day,taken,host,temp\n2021-07-26,10,studio,19"]) {
+    const { rows } = await readCsvText("a.csv", file, { timeColumn: "Taken", roomColumn: "host" });
+    assert.deepEqual(rows, [expected]);
+  }
+});
+
+test("a sensor without a room can be placed without moving the others", async () => {
+  const text = "time,room,sensor,kind,value\n1774342800,lab,a,co2,500\n1774342800,,b,co2,600";
+  const columns = [parseCorrection("co2 (b):room=Hall")];
+  const { rows } = await readCsvText("a.csv", text, { columns });
+  assert.deepEqual(
+    rows.map(({ room }) => room),
+    ["lab", "Hall"],
+  );
 });
 
 test("the preview counts the values that were combined", async () => {
@@ -62,14 +100,11 @@ test("the preview counts the values that were combined", async () => {
 });
 
 test("the series of a Grafana export stay apart", async () => {
-  const { rows } = await read("Series;Value", [
+  const { preview } = await read("Series;Value", [
     "co2.mean {at: Hall};500",
     "co2.mean {at: Den};600",
   ]);
-  assert.deepEqual(
-    rows.map(({ room }) => room),
-    ["Hall", "Den"],
-  );
+  assert.match(preview, /Hall\} +\(unknown\) +co2 .*max 500.*\n.*Den\} +\(unknown\) +co2 /);
 });
 
 test("a door's file can say in its heading what true means", async () => {

@@ -27,33 +27,33 @@ async function read(file: string, text: string, columns: string[] = [], dateOrde
   return { rows, table, warnings, values: rows.map(({ value }) => value) };
 }
 
-test("the room, kind and unit of a column are recognised from its heading", async () => {
+test("a heading gives a column's kind and unit, but never its room", async () => {
   for (const [heading, cell, expected] of [
-    ["T1", "21", "Room 1|temperature|°C|assumed"],
-    ["T1", "70", "Room 1|temperature|°F|assumed"],
+    ["T1", "21", "|temperature|°C|assumed"],
+    ["T1", "70", "|temperature|°F|assumed"],
     ["T1", "45", "ignored"],
-    ["T1", "45F", "Room 1|temperature|F|cells"],
-    ["RH_1", "45", "Room 1|humidity|%|assumed"],
-    ["Press_mm_hg", "733", "Lab|pressure|mmhg|heading"],
-    ["air_temperature", "21", "Lab|temperature|°C|assumed"],
-    ["indoor_co2", "600", "Lab|co2|ppm|assumed"],
-    ["sound_pressure_level", "50", "Lab|sound|dB|assumed"],
+    ["T1", "45F", "|temperature|F|cells"],
+    ["RH_1", "45", "|humidity|%|assumed"],
+    ["Press_mm_hg", "733", "|pressure|mmhg|heading"],
+    ["air_temperature", "21", "|temperature|°C|assumed"],
+    ["indoor_co2", "600", "|co2|ppm|assumed"],
+    ["sound_pressure_level", "50", "|sound|dB|assumed"],
     ["S1_Sound", "0.08", "ignored"],
-    ["S6_PIR", "1", "Lab|motion|null|null"],
-    ["Occupancy", "3", "Lab|count|null|null"],
-    ["Temperature_Celsius(℃)", "21", "Lab|temperature|°C|heading"],
-    ["Temperature_Fahrenheit", "30", "Lab|temperature|Fahrenheit|heading"],
-    ["Carbon dioxide(ppm)", "600", "Lab|co2|ppm|heading"],
-    ["Temperature (Büro)", "21", "Büro|temperature|°C|assumed"],
-    ["Meeting room [°F]", "70", "Meeting room|temperature|°F|heading"],
-    ["mean (degF)", "70", "Lab|temperature|degF|heading"],
-    ["window_open", "1", "Lab|contact|1 = open|heading"],
+    ["S6_PIR", "1", "|motion|null|null"],
+    ["Occupancy", "3", "|count|null|null"],
+    ["Temperature_Celsius(℃)", "21", "|temperature|°C|heading"],
+    ["Temperature_Fahrenheit", "30", "|temperature|Fahrenheit|heading"],
+    ["Carbon dioxide(ppm)", "600", "|co2|ppm|heading"],
+    ["Temperature (Büro)", "21", "|temperature|°C|assumed"],
+    ["Meeting room [°F]", "70", "|temperature|°F|heading"],
+    ["mean (degF)", "70", "|temperature|degF|heading"],
+    ["window_open", "1", "|contact|1 = open|heading"],
     ["VOC (ppb)", "120", "ignored"],
-    ["kitchentemp", "21", "Kitchen|temperature|°C|assumed"],
+    ["kitchentemp", "21", "|temperature|°C|assumed"],
     ["cputemp", "35", "ignored"],
-    ["subject_count", "3", "Lab|count|null|null"],
+    ["subject_count", "3", "|count|null|null"],
     ["VOC ppb", "120", "ignored"],
-    ["co2_ppm", "600", "Lab|co2|ppm|heading"],
+    ["co2_ppm", "600", "|co2|ppm|heading"],
     ["kitchen_temperature_linkquality", "34", "ignored"],
     ["kitchen_motion_tamper", "on", "ignored"],
     ["DPT(℃)", "11", "ignored"],
@@ -62,18 +62,18 @@ test("the room, kind and unit of a column are recognised from its heading", asyn
     ["temp_setpoint", "22", "ignored"],
     ["Count", "1010", "ignored"],
     ["Temp", "0.4", "ignored"],
-    ["Temperature(¡æ)", "21", "Lab|temperature|°C|assumed"],
-    ["Temperature (Â°F)", "30", "Lab|temperature|°F|heading"],
+    ["Temperature(¡æ)", "21", "|temperature|°C|assumed"],
+    ["Temperature (Â°F)", "30", "|temperature|°F|heading"],
     ["lights", "30", "ignored"],
-    ["0x00158d0001a2_humidity", "45", "0x00158d0001a2|humidity|%|assumed"],
-    ["open_space_window", "1", "Open space|contact|1 = closed|assumed"],
-    ["Temp window (°C)", "21", "Lab|temperature|°C|heading"],
-    ["Temperatura Cozinha (ºC)", "21", "Cozinha|temperature|°C|heading"],
-    ["Humidade relativa da sala de estar (%)", "45", "Sala de estar|humidity|%|heading"],
+    ["0x00158d0001a2_humidity", "45", "|humidity|%|assumed"],
+    ["open_space_window", "1", "|contact|1 = closed|assumed"],
+    ["Temp window (°C)", "21", "|temperature|°C|heading"],
+    ["Temperatura Cozinha (ºC)", "21", "|temperature|°C|heading"],
+    ["Humidade relativa da sala de estar (%)", "45", "|humidity|%|heading"],
     ["Temperatura exterior (ºC)", "12", "ignored"],
-    ["Janela Cozinha", "aberta", "Cozinha|contact|null|null"],
-    ["rel. Feuchte Küche [%]", "45", "Küche|humidity|%|heading"],
-    ["Fenster offen", "WAHR", "Lab|contact|1 = open|heading"],
+    ["Janela Cozinha", "aberta", "|contact|null|null"],
+    ["rel. Feuchte Küche [%]", "45", "|humidity|%|heading"],
+    ["Fenster offen", "WAHR", "|contact|1 = open|heading"],
     ["Außentemperatur [°C]", "4", "ignored"],
   ]) {
     const { table } = await read("lab_export_20260324.csv", `date,${heading}\n${TIME},${cell}`);
@@ -83,12 +83,12 @@ test("the room, kind and unit of a column are recognised from its heading", asyn
 
 test("without a header row, the kind comes from the file's name, a unit or a correction", async () => {
   const named = await read("lab_temperature_log.csv", `${TIME},69`);
-  assert.deepEqual(named.table, ["Lab|temperature|°F|assumed"]);
+  assert.deepEqual(named.table, ["|temperature|°F|assumed"]);
 
   const { rows, table } = await read("lab.csv", `${TIME},21°C,45%,7`, ["Column 3:kind=humidity"]);
   assert.deepEqual(
-    rows.map(({ room, kind, value }) => `${room} ${kind} ${value}`),
-    ["Lab temperature 21", "Lab humidity 45"],
+    rows.map(({ kind, value }) => `${kind} ${value}`),
+    ["temperature 21", "humidity 45"],
   );
   assert.equal(table[2], "ignored");
 });
@@ -204,7 +204,7 @@ test("the send command and the CSV reader understand the same kinds and values",
     ["Temp", "21.5℃", "temperature", 21.5],
     ["temperature", "−4F", "temperature", -20],
     ["Relative humidity", "45 % RH", "humidity", 45],
-    ["CO₂", "1,200 ppm", "co2", 1_200],
+    ["CO₂", "1,200.0 ppm", "co2", 1_200],
     ["PM2.5", "12", "pm25", 12],
     ["pressure", "1.013,2 hPa", "pressure", 1_013.2],
     ["motion", "on", "motion", 1],

@@ -44,7 +44,8 @@ export function regularReadings(kind: Kind, changes: TimedValues, endMs: Millis)
 export function repeatLoggedStates(kind: Kind, sorted: TimedValues): TimedValues {
   const { times, values } = sorted;
   const isState = isBooleanKind(kind) || kind === "count";
-  if (!isState || values.some((value, index) => value === values[index - 1])) return sorted;
+  if (!isState || sorted.summaries) return sorted;
+  if (values.some((value, index) => value === values[index - 1])) return sorted;
 
   return repeatValues(toPeriods(sorted, times[times.length - 1] ?? 0, DAY_MS), REPEAT_MS);
 }

@@ -6,7 +6,14 @@ import { isBooleanKind, type Kind } from "../kind.ts";
 import { isNoValue, isYesOrNo, readValue } from "../parse-value.ts";
 import type { Meaning } from "./meanings.ts";
 import { Notation } from "./notation.ts";
-import { NumberList, PointList, type TimedValues } from "./points.ts";
+import {
+  buildSummaries,
+  NumberList,
+  PointList,
+  SUMMARY_S_MAX,
+  type Summaries,
+  type TimedValues,
+} from "./points.ts";
 import { SkippedLineLog } from "./reasons.ts";
 
 /**
@@ -44,6 +51,7 @@ export class ColumnValues {
   private readonly points = new PointList();
   /** The rows whose local time is ambiguous, because it occurred twice. */
   private readonly repeated: (RowTime & { readonly index: number })[] = [];
+  private summaries: Summaries<NumberList> | undefined;
   private unit = "";
   private isBoolean: boolean;
 
@@ -57,8 +65,28 @@ export class ColumnValues {
   }
 
   add(text: string, time: RowTime): void {
+    this.addPoint(this.read(text, time.line), time);
+  }
+
+  /** Adds a row of Watercooler's export. The mean of a state can be a fraction. */
+  addSummary(row: Record<"mean" | "min" | "max" | "durationS", number>, time: RowTime): void {
+    const { mean, min, max, durationS } = row;
+    const isConsistent = min <= mean && mean <= max && durationS > 0;
+    if (!isConsistent || durationS > SUMMARY_S_MAX) {
+      this.skipped.add(time.line, isConsistent ? "long-summary" : "bad-summary");
+      return;
+    }
+
+    this.summaries ??= buildSummaries(() => new NumberList());
+    this.summaries.durations_s.add(durationS);
+    this.summaries.minimums.add(min);
+    this.summaries.maximums.add(max);
+    this.addPoint(mean, time);
+  }
+
+  private addPoint(value: number, time: RowTime): void {
     if (time.repeatMs > 0) this.repeated.push({ ...time, index: this.lines.length });
-    this.points.add(time.atMs, this.read(text, time.line));
+    this.points.add(time.atMs, value);
     this.lines.add(time.line);
   }
 
@@ -83,7 +111,9 @@ export class ColumnValues {
       for (const row of night.slice(findSecondPass(night))) times[row.index] = row.atMs + repeatMs;
       rest = rest.filter((row) => !isSameNight(row));
     }
-    return points;
+
+    const { summaries } = this;
+    return { ...points, summaries: summaries && buildSummaries((name) => summaries[name].view()) };
   }
 
   /** Parses a cell, and records its unit and notation. Returns NaN if it has no usable value. */

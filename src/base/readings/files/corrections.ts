@@ -29,7 +29,21 @@ interface ColumnCorrection {
   readonly fields: ColumnFields;
 }
 
-export interface Corrections {
+/** The headings of the columns that hold each row's time and room, if the user has named them. */
+export interface NamedColumns {
+  readonly timeColumn?: string | undefined;
+  readonly roomColumn?: string | undefined;
+}
+
+/** A pattern can match either of these. See `SeriesDescription`. */
+interface ColumnNames {
+  readonly name: string;
+  readonly label: string;
+}
+
+export interface Corrections extends NamedColumns {
+  /** Returns the room for those of a file's columns that have none. */
+  defaultRoom?(file: string): string | undefined;
   readonly columns: readonly ColumnCorrection[];
   readonly dateOrder: DateOrder | undefined;
   /** The IANA time zone for timestamps that don't specify one. */
@@ -70,19 +84,23 @@ export function parseCorrection(text: string): ColumnCorrection {
 }
 
 /** Merges all the corrections that match a column. Later corrections override earlier ones. */
-export function correctionOf({ columns }: Corrections, file: string, name: string): ColumnFields {
-  const matching = columns.filter(({ pattern }) => matches(pattern, file, name));
+export function correctionOf(
+  { columns }: Corrections,
+  file: string,
+  column: ColumnNames,
+): ColumnFields {
+  const matching = columns.filter(({ pattern }) => matches(pattern, file, column));
   return Object.assign({}, ...matching.map(({ fields }) => fields));
 }
 
 /** Throws if a correction matches no column, because a typo would otherwise go unnoticed. */
 export function checkAllApply(
   corrections: Corrections,
-  files: readonly { readonly file: string; readonly columns: readonly { name: string }[] }[],
+  files: readonly { readonly file: string; readonly columns: readonly ColumnNames[] }[],
 ): void {
   for (const { pattern } of corrections.columns) {
     const applies = files.some(({ file, columns }) =>
-      columns.some(({ name }) => matches(pattern, file, name)),
+      columns.some((column) => matches(pattern, file, column)),
     );
     if (applies) continue;
 
@@ -92,9 +110,10 @@ export function checkAllApply(
 }
 
 /** Whether a pattern such as "Temp*" or "lab.csv/T1" matches a column, ignoring case. */
-function matches(pattern: string, file: string, name: string): boolean {
+function matches(pattern: string, file: string, { name, label }: ColumnNames): boolean {
   const escaped = pattern.replace(/[.+?^${}()|[\]\\]/g, "\\$&").replaceAll("*", ".*");
   const expression = new RegExp(`^${escaped}$`, "i");
   const includesFileName = /\.\w+\//.test(pattern);
-  return expression.test(includesFileName ? `${file.split("/").pop()}/${name}` : name);
+  const prefix = includesFileName ? `${file.split("/").pop()}/` : "";
+  return [name, label].some((text) => expression.test(text) || expression.test(prefix + text));
 }

@@ -2,7 +2,7 @@
 // reader on their own computer, so a preview stores nothing, and no Pi has to hold a whole file.
 
 import type { Corrections } from "./corrections.ts";
-import { findHeader, type SheetHeader, timeTextOf } from "./header.ts";
+import { findHeader, findHeadings, type SheetHeader, timeTextOf } from "./header.ts";
 import { interpret, type UnderstoodFile } from "./interpret.ts";
 import { UnreadableFile } from "./reasons.ts";
 import { type CsvRow, type CsvSource, readRows } from "./records.ts";
@@ -30,7 +30,7 @@ export async function readCsv(
   source: CsvSource,
   corrections: Corrections,
 ): Promise<UnderstoodFile> {
-  const header = findHeader(await readSample(source));
+  const header = findHeader(await readSample(source), corrections);
   const order = corrections.dateOrder ?? (await findDateOrder(source, header));
   const times = new TimeReader(order, corrections.timeZone, zoneOfHeading(header.timeHeading));
   checkZone(header);
@@ -40,6 +40,11 @@ export async function readCsv(
     for (const row of rows) sheet.add(row);
   }
   return interpret(sheet);
+}
+
+/** Returns the headings that the user can choose from. Throws `UnreadableFile` without any. */
+export async function readHeadings(source: CsvSource): Promise<readonly string[]> {
+  return findHeadings(await readSample(source)).headings.filter((heading) => heading !== "");
 }
 
 /** Refuses a file whose times depend on a zone such as CST, which exists in several countries. */

@@ -39,10 +39,13 @@ export function timesText({ time }: Explanation, language: LanguageCode): string
   return textsIn(language, "import")("times", { column, example, zone, ...figures });
 }
 
-/** Says which rows and values were skipped or combined. */
-export function listWarnings({ skipped, combined }: Explanation, language: LanguageCode): string[] {
+/** Says which columns, rows and values were skipped or combined. */
+export function listWarnings(explanation: Explanation, language: LanguageCode): string[] {
+  const { skipped, combined, unused_columns: unused } = explanation;
+  const t = textsIn(language, "import");
   const warnings = skipped.map((skip) => skippedText(skip, language));
-  if (combined > 0) warnings.push(textsIn(language, "import")("combined", { count: combined }));
+  if (combined > 0) warnings.push(t("combined", { count: combined }));
+  if (unused.length > 0) warnings.push(t("unusedColumns", { columns: unused.join(", ") }));
   return warnings;
 }
 
@@ -65,11 +68,12 @@ function fileText(explanation: Explanation): string {
 }
 
 function cellsOf(column: ExplainedColumn): readonly string[] {
-  if ("ignored" in column) return [column.name, `ignored: ${fileReasonText(column.ignored, "en")}`];
+  if ("ignored" in column)
+    return [column.label, `ignored: ${fileReasonText(column.ignored, "en")}`];
 
-  const { name, room, kind, unit, unit_from, values, min, max } = column;
+  const { label, room, kind, unit, unit_from, values, min, max } = column;
   const rounded = (value: number) => +value.toFixed(2);
   const range = `${values.toLocaleString("en")} (min ${rounded(min)}, max ${rounded(max)})`;
   const source = unit_from && SOURCES[unit_from];
-  return [name, room, kind, source === null ? "" : `${unit} (${source})`, range];
+  return [label, room || "(unknown)", kind, source === null ? "" : `${unit} (${source})`, range];
 }

@@ -8,7 +8,7 @@ import { createGunzip } from "node:zlib";
 import type { Corrections } from "./corrections.ts";
 import { readCsv } from "./csv.ts";
 import type { UnderstoodFile } from "./interpret.ts";
-import { UnreadableFile } from "./reasons.ts";
+import { type FileReasonCode, UnreadableFile } from "./reasons.ts";
 
 const CSV_FILE = /^[^.].*\.[ct]sv(\.gz)?$/i;
 const FILE_ERRORS: Readonly<Record<string, string>> = {
@@ -16,6 +16,10 @@ const FILE_ERRORS: Readonly<Record<string, string>> = {
   EACCES: "Permission was denied. Make the file readable for your user account.",
   Z_BUF_ERROR: "The compressed file is incomplete. Copy or download it again.",
   Z_DATA_ERROR: "The file is damaged, or wasn't compressed with gzip. Copy or download it again.",
+};
+const ADVICE: Partial<Record<FileReasonCode, string>> = {
+  "date-order": " Add --date-order dmy or --date-order mdy.",
+  "several-times": " Choose one with --time-column NAME.",
 };
 
 interface ReadPorts {
@@ -64,8 +68,7 @@ async function* readChunks(path: string, { signal, onProgress }: ReadPorts) {
 
 function failWith(path: string) {
   return (error: NodeJS.ErrnoException): never => {
-    const needsOrder = error instanceof UnreadableFile && error.reason.code === "date-order";
-    const hint = needsOrder ? " Add --date-order dmy or --date-order mdy." : "";
+    const hint = error instanceof UnreadableFile ? (ADVICE[error.reason.code] ?? "") : "";
     throw new Error(`Can't read ${path}. ${FILE_ERRORS[error.code ?? ""] ?? error.message}${hint}`);
   };
 }

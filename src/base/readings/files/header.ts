@@ -1,9 +1,10 @@
 // Examines the first rows of a CSV file to find its headings, and the columns that hold the time.
 
 import { groupBy } from "../../group-by.ts";
+import type { NamedColumns } from "./corrections.ts";
 import { UnreadableFile } from "./reasons.ts";
 import type { CsvRow } from "./records.ts";
-import { isClock, isTime } from "./times.ts";
+import { isClock, isTime, TimeReader } from "./times.ts";
 
 const TIME_HEADING = /time|date|last_changed|created|unix|epoch|^ts$/i;
 const CLOCK_HEADING = /^(time|hour|hora|(uhr)?zeit)$/i;
@@ -30,7 +31,7 @@ export interface SheetHeader {
  * Finds the rows of data, and picks the row above them that looks most like a header. That isn't
  * always the first row, because loggers may begin with a title or a serial number.
  */
-export function findHeader(rows: readonly CsvRow[]): SheetHeader {
+export function findHeadings(rows: readonly CsvRow[]) {
   const dataRows = findDataRows(rows);
   const [firstRow] = dataRows;
   if (firstRow === undefined) throw new UnreadableFile({ code: "no-times" });
@@ -38,17 +39,35 @@ export function findHeader(rows: readonly CsvRow[]): SheetHeader {
   const { cells, line } = findHeaderRow(rows, firstRow);
   const alignedHeadings = hasUnnamedRowNumbers(cells, firstRow.cells) ? ["", ...cells] : cells;
   const headings = fillEmptyHeadings(alignedHeadings, firstRow.cells);
+  return { headings, line, sample: dataRows.map((row) => row.cells) };
+}
 
-  const timeColumns = addHalfOfDay(findTimeColumns(headings, firstRow.cells), firstRow.cells);
+/** Finds the headings and the columns of the time. Throws `UnreadableFile` if they are unclear. */
+export function findHeader(rows: readonly CsvRow[], { timeColumn }: NamedColumns): SheetHeader {
+  const { headings, line, sample } = findHeadings(rows);
+  const [firstRow = []] = sample;
+  const found =
+    timeColumn === undefined
+      ? findTimeColumns(headings, firstRow)
+      : completeTime(findColumn(headings, timeColumn), headings, firstRow);
+
+  const timeColumns = addHalfOfDay(found, firstRow);
   return {
     headings,
     line,
-    sample: dataRows.map((row) => row.cells),
+    sample,
     timeColumns,
     zoneColumn: headings.findIndex((heading) => ZONE_HEADING.test(heading)),
     timeHeading: timeColumns.map((index) => headings[index]).join(" + "),
-    firstTime: timeTextOf({ timeColumns }, firstRow.cells),
+    firstTime: timeTextOf({ timeColumns }, firstRow),
   };
+}
+
+/** Returns the index of the column that the user has named, or throws `UnreadableFile`. */
+export function findColumn(headings: readonly string[], name: string): number {
+  const column = headings.findIndex((heading) => heading.toLowerCase() === name.toLowerCase());
+  if (column < 0) throw new UnreadableFile({ code: "unknown-column", text: name });
+  return column;
 }
 
 /** Returns the likeliest header above the data, with its units, or else a made-up header. */
@@ -146,19 +165,38 @@ function addHalfOfDay(timeColumns: number[], firstRow: readonly string[]): numbe
 
 /** Returns the index of the timestamp's column, or those of the date and the time of day. */
 function findTimeColumns(headings: readonly string[], firstRow: readonly string[]): number[] {
-  const columns = [...firstRow.keys()];
-  const times = columns.filter((index) => isTime(firstRow[index] ?? ""));
+  const times = [...firstRow.keys()].filter((index) => isTime(firstRow[index] ?? ""));
   const named = times.filter((index) => TIME_HEADING.test(headings[index] ?? ""));
   const candidates = named.length > 0 ? named : times;
 
-  // Look for a cell with both a date and a time of day. Appending " 0:00" keeps "2026-04-11" valid,
-  // but makes "2026-04-11 09:30" invalid.
-  const complete = candidates.find((index) => !isTime(`${firstRow[index]} 0:00`));
-  if (complete !== undefined) return [complete];
+  // A file may write the same time in several ways. If the times differ, the user has to choose.
+  const complete = candidates.filter((index) => !isDateAlone(firstRow[index]));
+  const reader = new TimeReader("dmy", "UTC");
+  if (new Set(complete.map((index) => reader.read(firstRow[index] ?? "") ?? index)).size > 1) {
+    const text = complete.map((index) => `"${headings[index]}"`).join(", ");
+    throw new UnreadableFile({ code: "several-times", text });
+  }
+  return completeTime(complete[0] ?? candidates[0] ?? 0, headings, firstRow);
+}
 
-  const [date = 0] = candidates;
-  const clock =
-    columns.find((index) => isClock(firstRow[index] ?? "")) ??
-    columns.find((index) => index !== date && CLOCK_HEADING.test(headings[index] ?? ""));
-  return clock === undefined ? [date] : [date, clock];
+/** Adds the time of day to a column of dates, or the date to a column with the time of day. */
+function completeTime(column: number, headings: readonly string[], firstRow: readonly string[]) {
+  const cell = firstRow[column] ?? "";
+  if (isDateAlone(cell)) {
+    const columns = [...firstRow.keys()];
+    const clock =
+      columns.find((index) => isClock(firstRow[index] ?? "")) ??
+      columns.find((index) => index !== column && CLOCK_HEADING.test(headings[index] ?? ""));
+    return clock === undefined ? [column] : [column, clock];
+  }
+  if (isTime(cell)) return [column];
+
+  const timeColumns = [firstRow.findIndex(isDateAlone), column];
+  if (isTime(timeTextOf({ timeColumns }, firstRow))) return timeColumns;
+  throw new UnreadableFile({ code: "not-times", text: headings[column] ?? "" });
+}
+
+/** Appending " 0:00" keeps "2026-04-11" valid, but makes "2026-04-11 09:30" invalid. */
+function isDateAlone(cell = ""): boolean {
+  return isTime(`${cell} 0:00`);
 }

@@ -1,10 +1,10 @@
-// Guesses the kind of reading, the unit and the room from a column heading in an imported file,
+// Guesses the kind of reading, the unit and the place from a column heading in an imported file,
 // such as "RH_1", "Temperature(°F)" or "sensor.kitchen_co2".
 //
 // The heading is split into words. After the names of kinds, units and sensor chips and any filler
-// words have been removed, the remaining words usually name the room.
+// words have been removed, the remaining words may name a place. Only those of an entity ID are
+// used as a room.
 
-import { isRoomName, nameOfRoomKey, ROOM_NAME_LENGTH_MAX } from "../../text/room-name.ts";
 import { conversionOf } from "../convert-unit.ts";
 import { isRoomKind, type Kind } from "../kind.ts";
 import { kindOfName } from "../parse-value.ts";
@@ -21,8 +21,6 @@ const PHRASE_WORDS_MAX = 3;
 const BRACKETS = /[([]([^)\]]*)[)\]]/g;
 /** This is how "(℃)" looks if it was saved in a Chinese, Japanese or Korean encoding. */
 const GARBLED_UNIT = /\([\x81¡¢\ufffd].\)/;
-/** Grafana names a series like "co2.mean {location: Lab}". */
-const TAG_NAME = /\{\w+[:=]/;
 /** Some headings join their words, as in "kitchentemp". */
 const JOINED_KIND = /(?<=[a-z]{3})(temp|temperature|humidity|co2)\b/;
 const LOOKS_LIKE_UNIT = /[%°/]|^(pp[mb]|m?v|raw)$/i;
@@ -43,8 +41,6 @@ const CHIP_FORMS = [
   /ds 18 [bs] 20|mh ?z( \d+( [a-e])?)?|(am|bh|si) \d{4}|aranet 4/,
 ];
 const CHIP = new RegExp(`\\b(${CHIP_FORMS.map((form) => form.source).join("|")})\\b ?`, "gi");
-/** Browsers and file managers add this to the name of a second copy. */
-const COPY_SUFFIX = /([ -]+copy( \d+)?)?( ?\(\d+\))?$/i;
 
 /** Builds a pattern that matches any one of these space-separated words. */
 const wordList = (words: string) => new RegExp(`^(${words.replaceAll(" ", "|")})$`, "i");
@@ -53,7 +49,6 @@ const FILLER = wordList(
     "current concentration sensor measured in of interior relativa innen relatieve binnen " +
     "ambiente intérieure interna subject visitor attendee ppm",
 );
-const FILE_FILLER = wordList("data export history log readings combined");
 /** Words that show that a column is not about a room's air, although it names a kind. */
 const OTHER_SUBJECTS: readonly (readonly [RegExp, FileReasonCode])[] = [
   [
@@ -100,7 +95,6 @@ export function readHeading(name: string, knownKind: Kind | undefined): Heading 
   const text = name
     .replace(/Â?[º°]|\ufffd(?=[CF]\b)/g, "°")
     .replace(GARBLED_UNIT, "")
-    .replace(TAG_NAME, "{")
     .replace(JOINED_KIND, " $&")
     .normalize("NFKC");
 
@@ -128,30 +122,8 @@ export function readHeading(name: string, knownKind: Kind | undefined): Heading 
 }
 
 /** Returns a file's name without its folder and extensions: "lab" for logs/lab.csv.gz. */
-function stemOfFile(path: string): string {
+export function stemOfFile(path: string): string {
   return path.replace(/^.*[/\\]/, "").replace(/\.\w+(\.gz)?$/i, "");
-}
-
-/** Guesses a room from a file's name: "Meeting room" for meeting_room_export_20260324.csv. */
-export function roomOfFile(path: string): string {
-  const name = stemOfFile(path).replace(COPY_SUFFIX, "");
-
-  // Remove dates such as "2026-03", "20260324" and "2026-03-24T14:30".
-  const undated = name.replace(/(?<!\d)20\d\d(-?\d\d){1,2}(T[\d_:+-]+|\d{4,6})?(?!\d)/g, " ");
-  const words = undated.split(/[\s_-]+/).filter((word) => !FILE_FILLER.test(word));
-  return roomNamed(words.join(" ")) ?? roomNamed(name) ?? "Room";
-}
-
-/** Turns words from a heading into a room name. Returns undefined if the name would be invalid. */
-export function roomNamed(place: string): string | undefined {
-  const words = place.trim().replace(/^\d+$/, "Room $&").slice(0, ROOM_NAME_LENGTH_MAX);
-  const name = nameOfRoomKey(words).trim();
-  return isRoomName(name) ? name : undefined;
-}
-
-/** Whether a name such as "DHT22" only says which chip a sensor has. */
-export function isChip(name: string): boolean {
-  return wordsIn(name).join(" ").replace(CHIP, "") === "";
 }
 
 /** Splits a text into words: "kitchenTemp_2" gives "kitchen", "Temp" and "2". */

@@ -8,9 +8,9 @@ import { conversionOf } from "../convert-unit.ts";
 import { isPlausible, type Kind, unitOf } from "../kind.ts";
 import { regularReadings } from "./changes.ts";
 import type { ColumnValues } from "./column.ts";
-import { describesOneRoom, type Meaning, placeSeries, type UnitSource } from "./meanings.ts";
+import { type Meaning, placeSeries, type UnitSource } from "./meanings.ts";
 import { findDecimalMark } from "./notation.ts";
-import { countRepeatedTimes, dropGaps, estimateQuantile } from "./points.ts";
+import { countRepeatedTimes, dropGaps, estimateQuantile, type TimedValues } from "./points.ts";
 import { type FileReason, type SkippedLines, UnreadableFile } from "./reasons.ts";
 import { type FileSeries, joinSeries, type SeriesPart } from "./series.ts";
 import type { Sheet } from "./sheet.ts";
@@ -37,10 +37,12 @@ interface IgnoredValues {
   readonly ignored: FileReason;
 }
 
-export type ExplainedColumn = { readonly name: string; readonly room: string } & (
-  | UsedValues
-  | IgnoredValues
-);
+export type ExplainedColumn = {
+  readonly name: string;
+  readonly label: string;
+  /** It is "" if neither the file nor the user has named a room. */
+  readonly room: string;
+} & (UsedValues | IgnoredValues);
 
 /** How a file was understood. `--dry-run --json` prints it. */
 export interface Explanation {
@@ -57,6 +59,8 @@ export interface Explanation {
     readonly date_order: DateOrder | null;
   };
   readonly columns: readonly ExplainedColumn[];
+  /** The headings of the remaining columns, one of which may name the room. */
+  readonly unused_columns: readonly string[];
   readonly skipped: readonly SkippedLines[];
   /** How many values were combined with another one of the same column and time. */
   readonly combined: number;
@@ -76,7 +80,6 @@ type ChosenUnit = NonNullable<Meaning["stated"]>;
 export function interpret(sheet: Sheet): UnderstoodFile {
   const { file, layout } = sheet;
   const time = explainTimes(sheet);
-  const isOneRoom = layout === "columns" && describesOneRoom(sheet.series);
   const columns: ExplainedColumn[] = [];
   const parts: SeriesPart[] = [];
   const skipped = [...sheet.skipped.groups];
@@ -86,19 +89,20 @@ export function interpret(sheet: Sheet): UnderstoodFile {
   let combined = 0;
 
   for (const series of sheet.series) {
-    const { name, content } = series;
-    const { room, sensor } = placeSeries(series, { file, layout, isOneRoom });
+    const { name, label, content } = series;
+    const { room: namedRoom, sensor } = placeSeries(series, layout);
+    const room = namedRoom || sheet.corrections.defaultRoom?.(file) || "";
 
     // An ignored series has a reason, with a `code`, instead of values.
     if ("code" in content) {
-      columns.push({ name, room, ignored: content });
+      columns.push({ name, label, room, ignored: content });
       continue;
     }
 
     const written = content.finish();
     resolveThousands(content, written.values, decimalMark);
-    const outcome = convertColumn(content, written.values);
-    columns.push({ name, room, ...outcome });
+    const outcome = convertColumn(content, written);
+    columns.push({ name, label, room, ...outcome });
     skipped.push(...content.skipped.groups);
     if ("ignored" in outcome) continue;
 
@@ -110,7 +114,15 @@ export function interpret(sheet: Sheet): UnderstoodFile {
     combined += countRepeatedTimes(points.times);
     if (points.times.length > 0) parts.push({ ...points, room, sensor, kind });
   }
-  return { explanation: { file, time, columns, skipped, combined }, series: joinSeries(parts) };
+
+  const unused_columns = sheet.listUnusedColumns();
+  const explanation = { file, time, columns, unused_columns, skipped, combined };
+  return { explanation, series: joinSeries(parts) };
+}
+
+/** Returns the columns that can't be imported until the user says which room they describe. */
+export function listUnplaced({ explanation }: UnderstoodFile): readonly ExplainedColumn[] {
+  return explanation.columns.filter((column) => column.room === "" && !("ignored" in column));
 }
 
 function explainTimes(sheet: Sheet): Explanation["time"] {
@@ -171,7 +183,8 @@ function findStrays({ kind, units }: ColumnValues, values: Float64Array, assumed
 }
 
 /** Converts the values to the unit of their kind, in place. Those that are wrong become NaN. */
-function convertColumn(column: ColumnValues, values: Float64Array): UsedValues | IgnoredValues {
+function convertColumn(column: ColumnValues, points: TimedValues): UsedValues | IgnoredValues {
+  const { values } = points;
   const { kind } = column;
   // The estimate only samples the values, so it can miss the few numbers of a sparse column.
   const median =
@@ -193,7 +206,7 @@ function convertColumn(column: ColumnValues, values: Float64Array): UsedValues |
     values[index] = Number.NaN;
   }
 
-  const range = convertValues(column, values, chosen.unit);
+  const range = convertValues(column, points, chosen.unit);
   if (range.values === 0) return explainEmpty(column);
 
   const unit = chosen.unit || null;
@@ -247,7 +260,12 @@ function conversionFrom(kind: Kind, unit: string) {
  * Converts values in place, using `usualUnit` for cells without a unit of their own. Returns the
  * number of usable values, and their range as written in the file.
  */
-function convertValues(column: ColumnValues, values: Float64Array, usualUnit: string) {
+function convertValues(
+  column: ColumnValues,
+  { values, summaries }: TimedValues,
+  usualUnit: string,
+) {
+  const extremes = summaries ? [summaries.minimums, summaries.maximums] : [];
   const { kind, units, skipped } = column;
   const lines = column.lines.view();
   const range = { values: 0, min: Infinity, max: -Infinity };
@@ -261,7 +279,13 @@ function convertValues(column: ColumnValues, values: Float64Array, usualUnit: st
       if (Number.isNaN(written)) continue;
 
       const value = convert?.(written) ?? Number.NaN;
-      if (isPlausible(kind, value)) {
+      let isPossible = isPlausible(kind, value);
+      for (const list of extremes) {
+        list[index] = convert?.(list[index] ?? 0) ?? Number.NaN;
+        isPossible &&= isPlausible(kind, list[index] ?? 0);
+      }
+
+      if (isPossible) {
         values[index] = value;
         range.values += 1;
         range.min = Math.min(range.min, written);

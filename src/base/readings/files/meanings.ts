@@ -6,10 +6,11 @@
 // which is a reason to ignore the series.
 
 import { nearest } from "../../text/nearest.ts";
+import { isRoomName, nameOfRoomKey } from "../../text/room-name.ts";
 import { KIND_NAMES, type Kind } from "../kind.ts";
 import { kindOfName } from "../parse-value.ts";
 import type { ColumnFields } from "./corrections.ts";
-import { type Heading, isChip, isUnitOf, readHeading, roomNamed, roomOfFile } from "./heading.ts";
+import { type Heading, isUnitOf, readHeading, stemOfFile } from "./heading.ts";
 import type { FileReason } from "./reasons.ts";
 
 /** A Home Assistant entity ID, such as "sensor.kitchen_co2". */
@@ -31,6 +32,8 @@ export type Layout = "columns" | "rows" | "entities";
 export interface SeriesDescription {
   /** Its heading, entity or kind. */
   readonly name: string;
+  /** Its name, followed by its sensor if the file has a column for that: "temp (Device1)". */
+  readonly label: string;
   /** These are "" if the file has no such column. */
   readonly room: string;
   readonly sensor: string;
@@ -64,21 +67,19 @@ export function meaningOf(series: SeriesDescription): Meaning | FileReason {
   return { kind, stated: statedUnit(series, kind) };
 }
 
-/** Returns the room of a series, and a name that tells it from the room's other sensors (or ""). */
-export function placeSeries(
-  series: SeriesDescription,
-  sheet: { readonly file: string; readonly layout: Layout; readonly isOneRoom: boolean },
-) {
-  const place = (sheet.isOneRoom ? "" : series.heading.place) || series.sensor;
-
-  // Prefer the user's correction, then the room column, the place, and finally the file's name. A
-  // place such as "DHT22" names a chip, and not a room.
-  const room =
-    series.correction.room ??
-    (series.room || (!isChip(place) && roomNamed(place)) || roomOfFile(sheet.file));
+/**
+ * Returns the room of a series, and a name that tells it from the room's other sensors. Either can
+ * be "". A room only comes from the user, a room column or an entity ID, because the names of
+ * files, columns and sensors just as often describe a chip or a query.
+ */
+export function placeSeries(series: SeriesDescription, layout: Layout) {
+  const { place } = series.heading;
+  // Home Assistant gives unnamed entities a number or an address, as in "sensor.temperature_2".
+  const namesRoom = layout === "entities" && isRoomName(place) && /^\D/.test(place);
+  const room = series.correction.room || series.room || (namesRoom ? nameOfRoomKey(place) : "");
 
   // Remove an entity's domain: "sensor.kitchen_co2" becomes "kitchen_co2".
-  const ownName = sheet.layout === "rows" ? "" : series.name.replace(/^\w+\.(?=\D)/, "");
+  const ownName = layout === "rows" ? "" : series.name.replace(/^\w+\.(?=\D)/, "");
   return { room, sensor: series.sensor || ownName };
 }
 
@@ -100,31 +101,17 @@ export function parseSeriesName(
   if (heading.kind === "count" && !PEOPLE.test(name)) return { ...heading, doubt: "counter" };
   if (!VALUE_HEADING.test(name)) return heading;
 
-  // A heading such as "mean (degC)" doesn't say what was measured. Take the kind and the place from
+  // A heading such as "mean (degC)" doesn't say what was measured. Take the kind from
   // the file's name, such as lab-temperature.csv.
-  const ofFile = readHeading(roomOfFile(file), chosenKind);
+  const ofFile = readHeading(stemOfFile(file), chosenKind);
   if (ofFile.kind === undefined) return heading;
-  return { ...readHeading(name, ofFile.kind), place: ofFile.place, doubt: ofFile.doubt };
+  return { ...readHeading(name, ofFile.kind), doubt: ofFile.doubt };
 }
 
 function headingOfEntity(id: string, chosenKind: Kind | undefined): Heading {
   const { domain = "sensor", object = id } = ENTITY.exec(id)?.groups ?? {};
   const heading = readHeading(object, domain === "climate" ? "temperature" : chosenKind);
   return SENSOR_DOMAINS.includes(domain) ? heading : { ...heading, doubt: "not-a-sensor" };
-}
-
-/**
- * Whether all columns belong to one room. That is assumed if at least one heading names no place,
- * and no temperature's heading names a place. "Temperature" and "Desk light" describe one room, but
- * "Lab temperature" and "Humidity" may not.
- */
-export function describesOneRoom(series: readonly SeriesDescription[]): boolean {
-  const used = series.filter(({ heading, name }) => {
-    return heading.kind && !heading.doubt && !VALUE_HEADING.test(name);
-  });
-  const headings = used.map(({ heading }) => heading);
-  const placed = headings.filter(({ place }) => place !== "");
-  return placed.length < headings.length && !placed.some(({ kind }) => kind === "temperature");
 }
 
 function statedUnit(

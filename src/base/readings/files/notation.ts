@@ -28,9 +28,6 @@ export class Notation {
       return;
     }
 
-    // `readValue` already reads a CO₂ value such as "1,200" as 1200.
-    if (kind === "co2") return;
-
     if (!this.ambiguous.has(mark)) this.ambiguous.set(mark, new NumberList());
     this.ambiguous.get(mark)?.add(index);
   }

@@ -7,6 +7,25 @@ import type { Millis } from "../../time/time.ts";
 export interface TimedValues {
   readonly times: Float64Array;
   readonly values: Float64Array;
+  /** If this is set, each value is the mean of a period that begins at its time. */
+  readonly summaries?: Summaries<Float64Array> | undefined;
+}
+
+/** For each mean, the seconds that it covers, and the lowest and highest value in that time. */
+export type Summaries<List> = Readonly<Record<"durations_s" | "minimums" | "maximums", List>>;
+
+/** The longest period that one mean can cover: a day on which the clocks go back. */
+export const SUMMARY_S_MAX = 25 * 3_600;
+
+/** Builds each of the three lists in the same way, so that they stay aligned. */
+export function buildSummaries<List>(
+  build: (name: keyof Summaries<List>) => List,
+): Summaries<List> {
+  return {
+    durations_s: build("durations_s"),
+    minimums: build("minimums"),
+    maximums: build("maximums"),
+  };
 }
 
 /** A typed array that grows. */
@@ -70,16 +89,21 @@ export function countRepeatedTimes(times: Float64Array): number {
 }
 
 /** Drops the points whose value is NaN. It reuses the arrays. */
-export function dropGaps({ times, values }: TimedValues): TimedValues {
-  let length = 0;
-  for (let index = 0; index < times.length; index++) {
-    if (Number.isNaN(values[index])) continue;
+export function dropGaps({ times, values, summaries }: TimedValues): TimedValues {
+  const compact = (list: Float64Array) => {
+    let length = 0;
+    for (let index = 0; index < list.length; index++) {
+      if (!Number.isNaN(values[index])) list[length++] = list[index] ?? 0;
+    }
+    return list.subarray(0, length);
+  };
 
-    times[length] = times[index] ?? 0;
-    values[length] = values[index] ?? 0;
-    length += 1;
-  }
-  return { times: times.subarray(0, length), values: values.subarray(0, length) };
+  // The values come last, because they show where the gaps are.
+  return {
+    times: compact(times),
+    summaries: summaries && buildSummaries((name) => compact(summaries[name])),
+    values: compact(values),
+  };
 }
 
 const SAMPLE_SIZE = 2_000;

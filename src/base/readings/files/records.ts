@@ -10,7 +10,7 @@ const LINE_LENGTH_MAX = 1_000_000;
 const ROW_LINES_MAX = 20;
 
 export interface CsvSource {
-  /** The file's name or path. Its room may be named after it. */
+  /** The file's name or path. It may say what a column called "Value" measures. */
   readonly name: string;
   /** Reads the uncompressed bytes from the start. It is called several times. */
   chunks(): AsyncIterable<Uint8Array> | Iterable<Uint8Array>;

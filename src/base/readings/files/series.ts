@@ -7,8 +7,10 @@ import { KINDS, type Kind } from "../kind.ts";
 import { DEVICE_NAME_LENGTH_MAX } from "../reading.ts";
 import { repeatLoggedStates } from "./changes.ts";
 import {
+  buildSummaries,
   estimateQuantile,
   isAscending,
+  NumberList,
   PointList,
   sortByTime,
   type TimedValues,
@@ -81,12 +83,17 @@ function concatenate(parts: readonly TimedValues[]): TimedValues {
   const [first] = parts;
   if (first !== undefined && parts.length === 1) return first;
 
-  const all = new PointList();
-  for (const { times, values } of parts) {
-    for (let index = 0; index < times.length; index++)
-      all.add(times[index] ?? 0, values[index] ?? 0);
-  }
-  return all.view();
+  const join = (pick: (part: TimedValues) => Float64Array | undefined) => {
+    const all = new NumberList();
+    for (const part of parts) {
+      for (const value of pick(part) ?? []) all.add(value);
+    }
+    return all.view();
+  };
+  const points = { times: join(({ times }) => times), values: join(({ values }) => values) };
+  if (!parts.every(({ summaries }) => summaries)) return points;
+
+  return { ...points, summaries: buildSummaries((name) => join((part) => part.summaries?.[name])) };
 }
 
 /** Sorts points by time, and merges those that have the same time with `combineValues`. */
@@ -104,7 +111,14 @@ export function combineTimes(kind: Kind, points: TimedValues): TimedValues {
     combined.add(times[start] ?? 0, value ?? 0);
     start = end;
   }
-  return combined.view();
+
+  const { summaries } = points;
+  const combineList = (list: Float64Array) =>
+    combineTimes(kind, { times: points.times, values: list }).values;
+  return {
+    ...combined.view(),
+    summaries: summaries && buildSummaries((name) => combineList(summaries[name])),
+  };
 }
 
 /**

@@ -7,11 +7,12 @@
 // - "rows": each row has one value and names its kind, as in `time,kind,value`.
 // - "entities": Home Assistant's export, in which each row is one change of an entity.
 
-import { isRoomName } from "../../text/room-name.ts";
+import { parseTextCell } from "../../text/csv-cell.ts";
+import { isRoomName, roomKey } from "../../text/room-name.ts";
 import type { Millis } from "../../time/time.ts";
 import { ColumnValues } from "./column.ts";
 import { type Corrections, correctionOf } from "./corrections.ts";
-import { type SheetHeader, timeTextOf } from "./header.ts";
+import { findColumn, type SheetHeader, timeTextOf } from "./header.ts";
 import { type Layout, meaningOf, parseSeriesName, type SeriesDescription } from "./meanings.ts";
 import { type FileReason, SkippedLineLog, UnreadableFile } from "./reasons.ts";
 import type { CsvRow } from "./records.ts";
@@ -29,6 +30,11 @@ const ROLES = {
   value: /^(_?value|state|reading)$/i,
   // Home Assistant adds this column for thermostats, whose state is their mode.
   thermostat: /^current_temperature$/i,
+  // Watercooler's export has these too, because each of its rows summarises a period.
+  duration: /^duration_s$/,
+  min: /^min$/,
+  max: /^max$/,
+  roomName: /^room_name$/,
 };
 type Role = keyof typeof ROLES;
 
@@ -57,12 +63,15 @@ export class Sheet {
   private readonly keyColumns: readonly number[];
   private readonly valueColumns: readonly number[];
   private readonly seriesByKey = new Map<string, readonly SheetSeries[]>();
+  private readonly isExport: boolean;
+  /** The exported room that each name belongs to. The names are written as keys. */
+  private readonly roomsByName = new Map<string, string>();
 
   constructor(
     readonly file: string,
     readonly header: SheetHeader,
     readonly times: TimeReader,
-    private readonly corrections: Corrections,
+    readonly corrections: Corrections,
   ) {
     const { headings, sample } = header;
     for (const [role, pattern] of Object.entries(ROLES)) {
@@ -70,7 +79,12 @@ export class Sheet {
       const isUnused = role === "room" && sample.every((cells) => !cells[column]);
       if (column >= 0 && !isUnused) this.roles.set(role, column);
     }
+    const { roomColumn } = corrections;
+    if (roomColumn !== undefined) this.roles.set("room", findColumn(headings, roomColumn));
+
     this.layout = this.findLayout();
+    this.isExport =
+      this.layout === "rows" && ["duration", "min", "max"].every((role) => this.roles.has(role));
 
     const namingRoles = { columns: [], rows: ["kind"], entities: ["entity"] }[this.layout];
     this.keyColumns = ["room", "sensor", "unit", ...namingRoles].flatMap(
@@ -89,6 +103,16 @@ export class Sheet {
 
     const mistake = this.checkLength(row.cells) ?? this.store(row);
     if (mistake !== undefined) this.skipped.add(row.line, mistake.code, mistake.text);
+  }
+
+  /** Returns the headings of the columns that are neither read nor listed as a series. */
+  listUnusedColumns(): readonly string[] {
+    if (this.isExport) return [];
+
+    const { headings, timeColumns, zoneColumn } = this.header;
+    const values = [...this.valueColumns, this.roles.get("thermostat")];
+    const used = [...timeColumns, zoneColumn, ...this.keyColumns, ...values];
+    return headings.filter((heading, column) => heading !== "" && !used.includes(column));
   }
 
   private checkLength(cells: readonly string[]): FileReason | undefined {
@@ -122,9 +146,29 @@ export class Sheet {
       const value = cells[valueColumn] ?? "";
       // An empty state ends an entity's previous value.
       const matters = value !== "" || this.layout === "entities";
-      if (matters && content instanceof ColumnValues) content.add(value, time);
+      if (!matters || !(content instanceof ColumnValues)) continue;
+
+      if (this.isExport) content.addSummary(this.readSummary(cells), time);
+      else content.add(value, time);
     }
     return undefined;
+  }
+
+  /** An export has no thousands separators, but a spreadsheet may have saved decimal commas. */
+  private readSummary(cells: readonly string[]) {
+    const read = (role: Role) => Number(this.cellFor(cells, role).replace(",", ".") || Number.NaN);
+    return { mean: read("value"), min: read("min"), max: read("max"), durationS: read("duration") };
+  }
+
+  /** Returns a row's room. In an export, that is its name, unless another room has it too. */
+  private readRoom(cells: readonly string[]): string {
+    const room = parseTextCell(this.cellFor(cells, "room"));
+    const name = parseTextCell(this.cellFor(cells, "roomName"));
+    if (!this.isExport || this.corrections.roomColumn || !isRoomName(name)) return room;
+    if ((this.roomsByName.get(roomKey(name)) ?? room) !== room) return room;
+
+    this.roomsByName.set(roomKey(name), room);
+    return name;
   }
 
   private explainBadTime(text: string, zone: string): FileReason {
@@ -142,7 +186,11 @@ export class Sheet {
     for (const column of this.keyColumns) key += `${cells[column] ?? ""}\n`;
     const known = this.seriesByKey.get(key);
     if (known !== undefined) return known;
-    if (this.roles.has("room") && !isRoomName(this.cellFor(cells, "room"))) return undefined;
+
+    // If a row only names its sensor, the user can say where that sensor is.
+    const room = this.cellFor(cells, "room");
+    const isUnplaced = room === "" && this.cellFor(cells, "sensor") !== "";
+    if (this.roles.has("room") && !isRoomName(room) && !isUnplaced) return undefined;
 
     const added = this.valueColumns.map((column) => this.addSeries(cells, column));
     this.seriesByKey.set(key, added);
@@ -164,7 +212,9 @@ export class Sheet {
   private describeNextSeries(cells: readonly string[], column: number): SeriesDescription {
     const { file, layout, corrections } = this;
     const name = this.nameOf(cells, column);
-    const correctionByName = correctionOf(corrections, file, name);
+    const sensor = this.cellFor(cells, "sensor");
+    const label = sensor === "" || sensor === name ? name : `${name} (${sensor})`;
+    const correctionByName = correctionOf(corrections, file, { name, label });
     const correctionByPosition = corrections.byIndex?.[this.series.length];
     const correction = { ...correctionByName, ...correctionByPosition };
 
@@ -172,8 +222,9 @@ export class Sheet {
     const hasUnitCell = column === this.roles.get("value") || this.valueColumns.length === 1;
     return {
       name,
-      room: this.cellFor(cells, "room"),
-      sensor: this.cellFor(cells, "sensor"),
+      label,
+      room: this.readRoom(cells),
+      sensor,
       unit: hasUnitCell ? this.cellFor(cells, "unit") : "",
       correction,
       heading: parseSeriesName(file, layout, name, correction.kind),

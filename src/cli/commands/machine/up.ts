@@ -60,6 +60,8 @@ export const commands = {
         "--recording <path...>",
         "play back your own readings from CSV files, or from a folder of CSV files",
       )
+      .option("--room-column <heading>", "the column that names the room of each row")
+      .option("--time-column <heading>", "the column that holds the time of each row")
       .option(
         "--column <correction...>",
         'correct how a column is interpreted, such as "T1:room=Kitchen,kind=temperature,unit=F"',
@@ -149,10 +151,12 @@ function withScan(config: Config, { scan }: UpOptions): Config {
 
 /** Runs the demo office until Ctrl-C. Returns the exit code. */
 async function demo(cli: Cli, options: Parameters<Cli["runDemo"]>[0]): Promise<number> {
-  if (!options.recording && (options.column || options.dateOrder || options.dryRun)) {
+  const { recording, column, roomColumn, timeColumn, dateOrder, dryRun } = options;
+  if (!recording && (column || roomColumn || timeColumn || dateOrder || dryRun)) {
     throw new ExitError(
       EXIT.usage,
-      "You can only use --column, --date-order and --dry-run together with --recording.",
+      "You can only use --column, --room-column, --time-column, --date-order and --dry-run " +
+        "together with --recording.",
     );
   }
 

@@ -1,8 +1,8 @@
 // The command that answers a question in plain language, as the chat bot does.
 
 import { type AnswerDocument, answerSchema } from "#office/ask/schemas";
-import { selfSchema } from "#office/status/schemas";
 import type { Cli } from "../../cli.ts";
+import { findDashboardUrl } from "../../dashboard-url.ts";
 import { terminalFormats } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
 import { switchActuator } from "./actuators.ts";
@@ -58,10 +58,4 @@ async function ask(cli: Cli, words: readonly string[]): Promise<void> {
   }
   for (const question of suggestions ?? []) cli.stdout(`  ${question}\n`);
   if (link !== undefined) cli.stdout(`${link.text}: ${await findDashboardUrl(cli)}${link.path}\n`);
-}
-
-/** Prefers the office's address, because people often run commands on a Pi through SSH. */
-async function findDashboardUrl(cli: Cli): Promise<string> {
-  const { office_url, url } = await cli.api.get("/v1/nodes/self/status", selfSchema);
-  return office_url ?? url ?? cli.api.base;
 }

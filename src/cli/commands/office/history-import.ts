@@ -5,10 +5,15 @@ import { type Command, InvalidArgumentError, Option } from "commander";
 import * as v from "valibot";
 import { EXIT, ExitError } from "#base/exit";
 import { textsIn } from "#base/language/translate";
-import { checkAllApply, parseCorrection } from "#base/readings/files/corrections";
+import {
+  type Corrections,
+  checkAllApply,
+  type NamedColumns,
+  parseCorrection,
+} from "#base/readings/files/corrections";
 import { explanationText } from "#base/readings/files/explanation-text";
 import { readCsvFiles } from "#base/readings/files/from-disk";
-import type { UnderstoodFile } from "#base/readings/files/interpret";
+import { listUnplaced, type UnderstoodFile } from "#base/readings/files/interpret";
 import { DATE_ORDERS, type DateOrder } from "#base/readings/files/times";
 import { isRoomName, ROOM_NAME_LENGTH_MAX } from "#base/text/room-name";
 import { SECOND_MS } from "#base/time/time";
@@ -16,11 +21,14 @@ import { historyImportSchema, importPreviewSchema } from "#office/history/schema
 import {
   describePlan,
   describeResult,
+  listChartLinks,
   listRooms,
   planImport,
 } from "#office/history/shared/import-plan";
 import { type SendToPi, uploadImport } from "#office/history/shared/upload";
 import type { Cli } from "../../cli.ts";
+import type { NodeApiOptions } from "../../connect.ts";
+import { findDashboardUrl } from "../../dashboard-url.ts";
 import {
   addPeriod,
   addPlaceFilters,
@@ -28,13 +36,13 @@ import {
   explainEmpty,
   type Filters,
 } from "../../filters.ts";
-import { localTime } from "../../format.ts";
+import { formatCommand, forShell, localTime } from "../../format.ts";
 import { apiAction, type RunWork } from "../../options.ts";
-import { confirm, hasKeyboard } from "../../prompt.ts";
+import { confirm, hasKeyboard, readLine } from "../../prompt.ts";
 
 const PROGRESS_MS = SECOND_MS;
 
-interface ImportOptions {
+interface ImportOptions extends NamedColumns, NodeApiOptions {
   readonly yes?: true;
   readonly dryRun?: true;
   readonly room?: string;
@@ -46,11 +54,13 @@ interface ImportOptions {
 export function addImportCommands(history: Command, run: RunWork): void {
   // `action` adds a subcommand, given its name, its description and example arguments.
   const action = apiAction(history);
-  action("import", "add past readings from CSV files to the history", "readings.csv")
+  action("import", "add past readings from CSV files to the history", "readings.csv --room Kitchen")
     .argument("<file...>", "CSV files, which can be compressed with gzip, or folders of them")
     .option("-y, --yes", "import the readings without asking first")
     .option("--dry-run", "only show how the files are interpreted")
     .option("--room <room>", "put all readings in this room", parseRoom)
+    .option("--room-column <heading>", "the column that names the room of each row")
+    .option("--time-column <heading>", "the column that holds the time of each row")
     .option(
       "--column <correction>",
       'correct a column, such as "T1:room=Kitchen,kind=temperature,unit=F" (can be repeated)',
@@ -98,10 +108,19 @@ async function importFiles(cli: Cli, paths: readonly string[], options: ImportOp
   // A preview without rooms is only requested to learn the office's time zone.
   const timeZone = options.timeZone ?? (await preview([])).time_zone;
 
-  const files = await readFiles(cli, paths, { ...options, timeZone });
+  let files = await readFiles(cli, paths, { ...options, timeZone });
+  const mayAsk = hasKeyboard() && !options.yes && !options.dryRun;
+  const rooms = mayAsk ? await askForRooms(cli, files) : new Map<string, string>();
+  if (rooms.size > 0) {
+    const defaultRoom = (file: string) => rooms.get(file);
+    files = await readFiles(cli, paths, { ...options, timeZone, defaultRoom });
+  }
+
+  const unplaced = files.find((file) => listUnplaced(file).length > 0);
   const plan = planImport(files, await preview(listRooms(files)));
   const document = { files: files.map(({ explanation }) => explanation), ...plan };
-  const text = `${explanationText(document.files)}${describePlan(plan, "en").join("\n")}\n`;
+  const summary = unplaced ? "" : `${describePlan(plan, "en").join("\n")}\n`;
+  const text = explanationText(document.files) + summary;
   if (options.dryRun) cli.report(document, text);
   else if (cli.json) cli.stderr(text);
   else cli.stdout(text);
@@ -112,6 +131,7 @@ async function importFiles(cli: Cli, paths: readonly string[], options: ImportOp
   ];
   if (mistakes.length > 0)
     throw new ExitError(EXIT.failed, `${mistakes.join(" ")} Nothing was imported.`);
+  if (unplaced) throw explainMissingRoom(unplaced, files);
   if (options.dryRun) return;
   if (plan.readings === 0) {
     throw new ExitError(EXIT.failed, "Nothing was imported. Check the dates in the files.");
@@ -119,7 +139,7 @@ async function importFiles(cli: Cli, paths: readonly string[], options: ImportOp
   if (!options.yes) await askToImport();
 
   const imports = [];
-  for (const file of files) imports.push(await uploadFile(cli, file));
+  for (const file of files) imports.push(await uploadFile(cli, file, options));
   if (cli.json) cli.printJson({ ...document, imports });
 }
 
@@ -137,12 +157,12 @@ async function checkZone(zone: string): Promise<void> {
 async function readFiles(
   cli: Cli,
   paths: readonly string[],
-  options: ImportOptions & { readonly timeZone: string },
+  options: ImportOptions & Pick<Corrections, "timeZone" | "defaultRoom">,
 ) {
-  const { room, column = [], dateOrder, timeZone } = options;
+  const { room, column = [], dateOrder } = options;
   // `--room` is shorthand for a correction that applies to all columns.
   const columns = room === undefined ? column : [{ pattern: "*", fields: { room } }, ...column];
-  const corrections = { columns, dateOrder, timeZone };
+  const corrections = { ...options, columns, dateOrder };
   const showProgress = startProgress(cli);
   const onProgress = (path: string, share: number) => showProgress(`Reading ${path}`, share);
 
@@ -158,6 +178,40 @@ async function readFiles(
     const why = cli.signal.aborted ? "The command was interrupted." : (error as Error).message;
     throw new ExitError(EXIT.failed, `${why} Nothing was imported.`);
   }
+}
+
+/** Asks for the room of each file that lacks one. Returns the answers by the file's path. */
+async function askForRooms(cli: Cli, files: readonly UnderstoodFile[]) {
+  const rooms = new Map<string, string>();
+  for (const file of files.filter((candidate) => listUnplaced(candidate).length > 0)) {
+    const { explanation } = file;
+    cli.stderr(explanationText([explanation]));
+    cli.stderr("Which room do the columns with an unknown room describe?\n");
+    const room = (await readLine("Room (leave empty if there are several)", "shown")).trim();
+    if (!isRoomName(room)) throw explainMissingRoom(file, files);
+
+    rooms.set(explanation.file, room);
+  }
+  return rooms;
+}
+
+/** Lists the options that give a file its rooms, without moving readings that already have one. */
+function explainMissingRoom(file: UnderstoodFile, files: readonly UnderstoodFile[]): ExitError {
+  const path = file.explanation.file;
+  const prefix = files.length > 1 ? `${basename(path)}/` : "";
+  const assign = (pattern = "") => `--column ${forShell(`${prefix}${pattern}:room=ROOM`)}`;
+  const options = [`For each column without a room: ${assign(listUnplaced(file)[0]?.label)}`];
+  if (listRooms([file]).length === 0) {
+    options.unshift(
+      `If the file describes one room: ${prefix ? assign("*") : "--room ROOM"}`,
+      "If a column names the room of each row: --room-column HEADING",
+    );
+  }
+
+  const problem =
+    `Nothing was imported, because ${path} doesn't say which room its readings belong to. ` +
+    "Run the command again with an option that names the room.";
+  return new ExitError(EXIT.usage, [problem, ...options].join("\n  "));
 }
 
 function explainIfEmpty({ explanation, series }: UnderstoodFile): readonly string[] {
@@ -178,7 +232,11 @@ async function askToImport(): Promise<void> {
   );
 }
 
-async function uploadFile(cli: Cli, { explanation, series }: UnderstoodFile) {
+async function uploadFile(
+  cli: Cli,
+  { explanation, series }: UnderstoodFile,
+  target: NodeApiOptions,
+) {
   const t = textsIn("en", "import");
   const file = basename(explanation.file);
   const send: SendToPi = (method, path, body) => cli.api.send(method, path, body);
@@ -194,13 +252,18 @@ async function uploadFile(cli: Cli, { explanation, series }: UnderstoodFile) {
       else showProgress(t("uploading", { file }), share);
     });
 
-    const undo =
-      result.import &&
-      `To undo the import, run "watercooler history imports remove ${result.import.id}".\n`;
-    if (!cli.json) cli.stdout(`${describeResult(file, result, "en")}\n${undo ?? ""}`);
+    const [link] = result.import ? listChartLinks(result.import) : [];
+    const chartUrl = link ? `${await findDashboardUrl(cli)}/${link.hash}` : null;
+    const lines = [describeResult(file, result, "en")];
+    if (chartUrl) lines.push(`See the imported period at ${chartUrl}`);
+    if (result.import) {
+      const undo = formatCommand(["history", "imports", "remove", result.import.id], target);
+      lines.push(`To undo the import, run "${undo}".`);
+    }
+    if (!cli.json) cli.stdout(`${lines.join("\n")}\n`);
 
     const { isCopied, ...document } = result;
-    return { file: explanation.file, ...document, copied: isCopied };
+    return { file: explanation.file, ...document, copied: isCopied, chart_url: chartUrl };
   } catch (error) {
     if (!(error instanceof ExitError)) throw error;
 

@@ -11,7 +11,7 @@ import { messageOf } from "#base/time/deadline";
 import type { DeviceDocument } from "#office/devices/schemas";
 import type { Cli } from "../../cli.ts";
 import type { NodeApiOptions } from "../../connect.ts";
-import { forShell } from "../../format.ts";
+import { formatCommand } from "../../format.ts";
 import type { SentReading } from "./line.ts";
 
 const ADVICE = "The unsent readings are saved in a file. An administrator can import it with:";
@@ -42,8 +42,7 @@ export class Backlog {
       }
 
       this.path = path;
-      if (isNew)
-        this.suggestImport(rows.every(({ room }) => room) ? [path] : [path, "--room", "ROOM"]);
+      if (isNew) this.suggestImport(path);
       return;
     }
   }
@@ -53,13 +52,8 @@ export class Backlog {
     this.path = undefined;
   }
 
-  /** Prints the command for the same Pi. It leaves out the token, which must stay out of logs. */
-  private suggestImport(words: string[]): void {
-    const { node, data } = this.target;
-    if (node !== undefined) words.push("--node", node);
-    if (data !== undefined) words.push("--data", data);
-
-    const command = `watercooler history import ${words.map(forShell).join(" ")}`;
+  private suggestImport(path: string): void {
+    const command = formatCommand(["history", "import", path], this.target);
     this.cli.stderr(this.cli.hints.office(`${ADVICE}\n  ${command}\n`));
   }
 

@@ -3,8 +3,8 @@
 
 import type { TFunction } from "i18next";
 import type { Corrections } from "#base/readings/files/corrections";
-import { readCsv } from "#base/readings/files/csv";
-import type { UnderstoodFile } from "#base/readings/files/interpret";
+import { readCsv, readHeadings } from "#base/readings/files/csv";
+import { listUnplaced, type UnderstoodFile } from "#base/readings/files/interpret";
 import { type FileReason, UnreadableFile } from "#base/readings/files/reasons";
 import type { ImportPreviewDocument } from "#office/history/schemas";
 import { listRooms, planImport, type ReadingsPlan } from "#office/history/shared/import-plan";
@@ -18,15 +18,20 @@ const CHUNK_BYTES = 256 * 1024;
  * A file with the user's corrections, such as its time zone. Each correction makes a new object,
  * which isn't in the cache `alreadyRead`, so the file is parsed again.
  */
-export interface ChosenFile extends Partial<Omit<Corrections, "columns">> {
+export interface ChosenFile extends Partial<Omit<Corrections, "columns" | "defaultRoom">> {
   readonly file: File;
+  /** The room for the columns that have none. */
+  readonly room?: string | undefined;
 }
+
+/** A file's headings, and its readings or why it can't be read. Only a reason has a `code`. */
+export type FileOutcome = (UnderstoodFile | FileReason) & { readonly headings: readonly string[] };
 
 export interface FilesPreview {
   readonly chosen: readonly ChosenFile[];
   /** For each chosen file, its readings or why it can't be read. */
-  readonly outcomes: readonly (UnderstoodFile | FileReason)[];
-  /** The files that have readings. */
+  readonly outcomes: readonly FileOutcome[];
+  /** The files that have readings, and a room for all of them. */
   readonly files: readonly UnderstoodFile[];
   readonly plan: ReadingsPlan;
 }
@@ -38,7 +43,7 @@ interface PreviewPorts {
 }
 
 /** Caches each file's outcome, so that correcting one file doesn't read the others again. */
-const alreadyRead = new WeakMap<ChosenFile, UnderstoodFile | FileReason>();
+const alreadyRead = new WeakMap<ChosenFile, FileOutcome>();
 
 /** Returns a function that sends requests until `signal` aborts. Its errors are for the user. */
 export function createSender(t: TFunction<"common">, signal: AbortSignal): SendToPi {
@@ -71,26 +76,29 @@ export async function previewFiles(
     outcomes.push(outcome);
   }
 
-  const files = outcomes.filter(hasReadings);
+  const files = outcomes.filter(isReady);
   return { chosen, outcomes, files, plan: planImport(files, await fetchPreview(listRooms(files))) };
 }
 
-function hasReadings(outcome: UnderstoodFile | FileReason): outcome is UnderstoodFile {
+function isReady(outcome: FileOutcome): outcome is FileOutcome & UnderstoodFile {
   const isUnreadable = "code" in outcome;
-  return !isUnreadable && outcome.series.length > 0;
+  return !isUnreadable && outcome.series.length > 0 && listUnplaced(outcome).length === 0;
 }
 
 async function readChosen(
-  { file, ...corrections }: ChosenFile,
+  { file, room, ...corrections }: ChosenFile,
   timeZone: string,
   ports: PreviewPorts,
-): Promise<UnderstoodFile | FileReason> {
+): Promise<FileOutcome> {
+  let headings: readonly string[] = [];
   try {
     const source = { name: file.name, chunks: () => readChunks(file, ports) };
-    return await readCsv(source, { columns: [], dateOrder: undefined, timeZone, ...corrections });
+    const defaults = { columns: [], dateOrder: undefined, timeZone, defaultRoom: () => room };
+    headings = await readHeadings(source);
+    return { ...(await readCsv(source, { ...defaults, ...corrections })), headings };
   } catch (error) {
     ports.signal.throwIfAborted();
-    return error instanceof UnreadableFile ? error.reason : { code: "damaged" };
+    return { ...(error instanceof UnreadableFile ? error.reason : { code: "damaged" }), headings };
   }
 }
 

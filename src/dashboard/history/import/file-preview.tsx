@@ -1,11 +1,11 @@
-// Shows how a CSV file was interpreted before it is imported. The user can correct its date order
-// and time zone, and the measurement, room and unit of each column.
+// Shows how a CSV file was interpreted before it is imported. The user can correct its times and
+// its room, and the measurement, room and unit of each column.
 
 import { useEffect, useState } from "preact/hooks";
-import type { ColumnFields } from "#base/readings/files/corrections";
+import type { ColumnFields, NamedColumns } from "#base/readings/files/corrections";
 import { listWarnings, timesText } from "#base/readings/files/explanation-text";
-import type { ExplainedColumn, UnderstoodFile } from "#base/readings/files/interpret";
-import { type FileReason, fileReasonText, unreadableText } from "#base/readings/files/reasons";
+import { type ExplainedColumn, listUnplaced } from "#base/readings/files/interpret";
+import { fileReasonText, unreadableText } from "#base/readings/files/reasons";
 import { DATE_ORDERS, type DateOrder } from "#base/readings/files/times";
 import { listUnits } from "#base/readings/files/units";
 import { isRoomKind, type Kind, ROOM_KINDS } from "#base/readings/kind";
@@ -13,7 +13,7 @@ import { isRoomName, ROOM_NAME_LENGTH_MAX } from "#base/text/room-name";
 import { listTimeZones } from "../../browser/time-zones.ts";
 import { type Option, Select } from "../../parts/controls.tsx";
 import { useLocale, useTexts } from "../../texts/locale.ts";
-import type { ChosenFile } from "./chosen-files.ts";
+import type { ChosenFile, FileOutcome } from "./chosen-files.ts";
 
 /** The ID of the list that suggests the office's rooms. */
 export const ROOM_LIST_ID = "import-rooms";
@@ -21,8 +21,7 @@ export const ROOM_LIST_ID = "import-rooms";
 interface Props {
   /** The file and the user's corrections. Its `byIndex` has the corrections for each column. */
   readonly chosen: ChosenFile;
-  /** The interpreted file, or the reason why it can't be read. Only a reason has a `code`. */
-  readonly outcome: UnderstoodFile | FileReason;
+  readonly outcome: FileOutcome;
   correct(changes: Omit<ChosenFile, "file">): void;
 }
 
@@ -40,6 +39,7 @@ export function FilePreview({ chosen, outcome, correct }: Props) {
       {"series" in outcome && outcome.series.length === 0 && <p role="alert">{t("noReadings")}</p>}
       {explanation && <p class="note">{timesText(explanation, language)}</p>}
       <TimeFields chosen={chosen} outcome={outcome} correct={correct} />
+      <FileRoomFields chosen={chosen} outcome={outcome} correct={correct} />
       {explanation?.columns.map((column, index) => (
         <ColumnPreview
           key={index}
@@ -57,7 +57,48 @@ export function FilePreview({ chosen, outcome, correct }: Props) {
   );
 }
 
-/** Offers the date order and the time zone, but only if they make a difference to this file. */
+/** Lets the user say which column holds the time or the room. */
+function ColumnChoice({ field, chosen, outcome, correct }: Props & { field: keyof NamedColumns }) {
+  const t = useTexts("import");
+  if (outcome.headings.length === 0) return null;
+
+  const options = outcome.headings.map((heading): Option<string> => [heading, heading]);
+  // The choice changes the list of columns, so corrections by position no longer apply.
+  const choose = (heading: string) => correct({ [field]: heading || undefined, byIndex: {} });
+  return (
+    <label>
+      {t(field)}
+      <Select
+        options={[["", t("automatic")], ...options]}
+        value={chosen[field] ?? ""}
+        choose={choose}
+      />
+    </label>
+  );
+}
+
+/** Asks for the room if the file doesn't name it. */
+function FileRoomFields({ chosen, outcome, correct }: Props) {
+  const t = useTexts("import");
+  const needsRoom = "series" in outcome && listUnplaced(outcome).length > 0;
+  return (
+    <>
+      {needsRoom && <p role="alert">{t("whichRoom")}</p>}
+      <div class="import-fields">
+        {(needsRoom || chosen.room) && (
+          <RoomField
+            label={t("fileRoom")}
+            room={chosen.room ?? ""}
+            choose={(room) => correct({ room })}
+          />
+        )}
+        <ColumnChoice field="roomColumn" chosen={chosen} outcome={outcome} correct={correct} />
+      </div>
+    </>
+  );
+}
+
+/** Offers the time column, and also the date order and the time zone if they make a difference. */
 function TimeFields({ chosen, outcome, correct }: Props) {
   const t = useTexts("import");
   const time = "code" in outcome ? undefined : outcome.explanation.time;
@@ -71,6 +112,7 @@ function TimeFields({ chosen, outcome, correct }: Props) {
 
   return (
     <div class="import-fields">
+      <ColumnChoice field="timeColumn" chosen={chosen} outcome={outcome} correct={correct} />
       {(order || needsOrder) && (
         <label>
           {t("dateOrder")}
@@ -111,10 +153,10 @@ function ColumnPreview({ column, given, change }: ColumnProps) {
 
   // Choosing a measurement drops the chosen unit, which belonged to the previous measurement.
   const chooseKind = (next: Kind | "") =>
-    change({ room: given.room ?? column.room, ...(next ? { kind: next } : { isIgnored: true }) });
+    change({ room: given.room ?? "", ...(next ? { kind: next } : { isIgnored: true }) });
   return (
     <fieldset class="import-column">
-      <legend>{column.name}</legend>
+      <legend>{column.label}</legend>
       <div class="import-fields">
         <label>
           {t("kind")}
@@ -124,7 +166,13 @@ function ColumnPreview({ column, given, change }: ColumnProps) {
             choose={chooseKind}
           />
         </label>
-        {kind && <RoomField column={column} given={given} change={change} />}
+        {kind && (
+          <RoomField
+            label={t("room")}
+            room={given.room || column.room}
+            choose={(room) => change({ ...given, room })}
+          />
+        )}
         {kind && <UnitField column={column} given={given} change={change} />}
       </div>
       {!given.isIgnored && <ColumnNote column={column} />}
@@ -132,17 +180,20 @@ function ColumnPreview({ column, given, change }: ColumnProps) {
   );
 }
 
-function RoomField({ column, given, change }: ColumnProps) {
-  const t = useTexts("import");
-  const room = given.room ?? column.room;
+interface RoomProps {
+  readonly label: string;
+  readonly room: string;
+  choose(room: string): void;
+}
+
+function RoomField({ label, room, choose }: RoomProps) {
   const [typed, setTyped] = useState(room);
   useEffect(() => setTyped(room), [room]);
 
-  const commit = (name: string) =>
-    isRoomName(name) ? change({ ...given, room: name }) : setTyped(room);
+  const commit = (name: string) => (isRoomName(name) ? choose(name) : setTyped(room));
   return (
     <label>
-      {t("room")}
+      {label}
       <input
         list={ROOM_LIST_ID}
         maxLength={ROOM_NAME_LENGTH_MAX}

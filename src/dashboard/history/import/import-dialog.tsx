@@ -112,7 +112,7 @@ interface PreviewProps {
 
 function Preview({ preview: { outcomes, files, plan }, chosen, change }: PreviewProps) {
   const { language } = useLocale().settings;
-  // `files` only has the files with readings. Summarise the import only if that is all of them.
+  // `files` only has the files that are ready. Summarise the import only if that is all of them.
   const sentences = files.length === chosen.length ? describePlan(plan, language) : [];
   return (
     <>

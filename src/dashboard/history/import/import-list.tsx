@@ -1,14 +1,12 @@
 // Lists the earlier imports in the import dialog, each with links to its charts and a button to
 // undo it.
 
-import { ROOM_KINDS } from "#base/readings/kind";
 import type { ImportDocument } from "#office/history/schemas";
-import { withQuery } from "../../browser/address.ts";
+import { listChartLinks } from "#office/history/shared/import-plan";
 import { ReadFailure } from "../../connection/read-status.tsx";
 import { send } from "../../connection/requests.ts";
 import { useRead } from "../../connection/use-read.ts";
 import { Form } from "../../forms/forms.tsx";
-import { PERIODS } from "../../parts/period-lengths.ts";
 import { useLocale, useTexts } from "../../texts/locale.ts";
 
 interface Props {
@@ -62,8 +60,8 @@ function ImportItem({ item, onUndo, onLeave }: Props & { readonly item: ImportDo
         </p>
         <p class="actions">
           {t("showCharts")}
-          {ROOM_KINDS.filter((kind) => item.kinds.includes(kind)).map((kind) => (
-            <a key={kind} href={linkToCharts(item, kind)} onClick={onLeave}>
+          {listChartLinks(item).map(({ kind, hash }) => (
+            <a key={kind} href={hash} onClick={onLeave}>
               {tKinds(`${kind}.title`)}
             </a>
           ))}
@@ -72,16 +70,4 @@ function ImportItem({ item, onUndo, onLeave }: Props & { readonly item: ImportDo
       <Form button={t("undo")} question={t("confirmUndo", { name })} submit={undo} />
     </li>
   );
-}
-
-/** Returns a link to the History page, with the shortest period that covers the import. */
-function linkToCharts({ from, to }: ImportDocument, kind: string): string {
-  const lastS = Date.parse(to) / 1_000;
-  const lengthS = lastS - Date.parse(from) / 1_000;
-  const fitting = Object.entries(PERIODS).find(([, { spanS }]) => spanS > lengthS);
-  const [period, { stepS }] = fitting ?? ["year", PERIODS.year];
-
-  // End the chart after the step that contains the last reading.
-  const until = new Date((Math.floor(lastS / stepS) + 1) * stepS * 1_000).toISOString();
-  return withQuery("#/compare", { kind, period, until });
 }

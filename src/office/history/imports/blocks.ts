@@ -3,40 +3,88 @@
 // A block holds one UTC day of one sensor's readings of one kind. It has two "segments" with
 // different resolutions ("tiers"): one with a summary ("bucket") for each minute, and one for each
 // hour. `rollUp` merges buckets into those of a coarser tier.
+//
+// A row of an export is the mean of a period instead of a single reading. Its bucket counts one
+// reading for each second of that period, which gives it the right weight, and lets one bucket
+// stand for up to an hour. Such blocks have a `holdMs` of 0, because no value outlasts its period.
 
 import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
-import { DAY_MS, type Millis } from "#base/time/time";
+import type { Kind } from "#base/readings/kind";
+import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { HOLD_MS_MAX } from "../readings.ts";
-import { bucketOf, rollUp, toSteps } from "../storage/bucket.ts";
+import { type Bucket, bucketOf, rollUp, toSteps } from "../storage/bucket.ts";
 import type { ImportedBlock } from "../storage/file-port.ts";
 import { decodeSegment, encodeSegment, type Segment, type SeriesName } from "../storage/segment.ts";
 import { spanStart } from "../storage/tiers.ts";
+
+export interface PastReading {
+  readonly atMs: Millis;
+  readonly value: number;
+  /** Set if the value is the mean of the `durationS` whole seconds from `atMs` on. */
+  readonly summary?: Readonly<Record<"durationS" | "min" | "max", number>> | undefined;
+}
 
 export interface PastReadings extends Omit<SeriesName, "origin"> {
   /** The usual time between two readings. A chart has a gap after about twice this time. */
   readonly intervalMs: Millis;
   /** Plausible values in the unit of the kind, with Unix times, in any order. */
-  readonly readings: readonly { readonly atMs: Millis; readonly value: number }[];
+  readonly readings: readonly PastReading[];
 }
 
 /** Returns one block for each UTC day that has readings. `origin` is the Pi that received them. */
 export function packBlocks(origin: NodeId, past: PastReadings): ImportedBlock[] {
   const { room, sensor, kind, intervalMs, readings } = past;
   const series = { origin, room, sensor, kind };
+  const isSummarised = readings[0]?.summary !== undefined;
   // `holdMs` is the longest expected time between two readings.
-  const holdMs = Math.min(HOLD_MS_MAX, Math.round(intervalMs));
+  const holdMs = isSummarised ? 0 : Math.min(HOLD_MS_MAX, Math.max(1, Math.round(intervalMs)));
 
   // Packing a day at a time creates few objects at once, which spares the garbage collector.
-  const days = groupBy(readings, ({ atMs }) => Math.floor(atMs / DAY_MS));
+  const pieces = isSummarised ? readings.flatMap(splitAtHours) : readings;
+  const days = groupBy(pieces, ({ atMs }) => Math.floor(atMs / DAY_MS));
   return [...days].map(([day, ofDay]) => {
     const buckets = rollUp(
-      // Values are stored as whole multiples ("steps") of their kind's resolution.
-      ofDay.map(({ atMs, value }) => bucketOf(atMs, toSteps(kind, value))),
+      ofDay.map((reading) => toBucket(kind, reading)),
       "minute",
     );
     return encodeBlock({ series, tier: "minute", startMs: day * DAY_MS, holdMs, buckets });
   });
+}
+
+function splitAtHours(reading: PastReading): PastReading[] {
+  const { atMs, value, summary } = reading;
+  const restOfHourS = Math.ceil((HOUR_MS - (atMs % HOUR_MS)) / SECOND_MS);
+  if (summary === undefined || summary.durationS <= restOfHourS) return [reading];
+
+  const rest = { ...summary, durationS: summary.durationS - restOfHourS };
+  return [
+    { atMs, value, summary: { ...summary, durationS: restOfHourS } },
+    ...splitAtHours({ atMs: atMs + restOfHourS * SECOND_MS, value, summary: rest }),
+  ];
+}
+
+/** Values are stored as whole multiples ("steps") of their kind's resolution. */
+function toBucket(kind: Kind, { atMs, value, summary }: PastReading): Bucket {
+  if (summary === undefined) return bucketOf(atMs, toSteps(kind, value));
+
+  const count = summary.durationS;
+  const min = toSteps(kind, summary.min);
+  const max = toSteps(kind, summary.max);
+  // Rounding must not move the mean outside the range.
+  const sum = Math.min(Math.max(toSteps(kind, value * count), min * count), max * count);
+  return { atMs, count, min, max, sum };
+}
+
+/** Returns a bucket for each minute that the bucket of a period covers. */
+export function spreadOverMinutes(bucket: Bucket): Bucket[] {
+  const length = Math.ceil(Math.min(bucket.count * SECOND_MS, HOUR_MS) / MINUTE_MS);
+  return Array.from({ length }, (_, minute) => ({
+    ...bucket,
+    atMs: bucket.atMs + minute * MINUTE_MS,
+    count: bucket.count / length,
+    sum: bucket.sum / length,
+  }));
 }
 
 /** Rebuilds a block from the minutes that another Pi has sent. Undefined if they are invalid. */

@@ -20,6 +20,7 @@ import { decodePacked, type SeriesName } from "../storage/segment.ts";
 import { PLANS, spanStart } from "../storage/tiers.ts";
 import { importTable } from "../tables.ts";
 import type { BlockStore } from "./block-store.ts";
+import { spreadOverMinutes } from "./blocks.ts";
 
 /** We yield to the event loop after reading this much of a series. */
 const READ_AT_ONCE_MS = 30 * DAY_MS;
@@ -107,7 +108,12 @@ export class ImportedCharts {
       if (!decoded.ok) continue;
 
       const { holdMs } = decoded.value;
-      let buckets = decoded.value.buckets.between(-Infinity, query.toMs);
+      let { buckets } = decoded.value;
+      if (holdMs === 0 && tier === "minute") {
+        buckets = PackedBuckets.of(buckets.unpacked().flatMap(spreadOverMinutes));
+      }
+
+      buckets = buckets.between(-Infinity, query.toMs);
       if (hasExclusion) {
         buckets = PackedBuckets.of(
           buckets.unpacked().filter(({ atMs }) => !overlaps(excluded, [atMs, atMs + lengthMs])),

@@ -9,6 +9,7 @@ import type { FeatureContext } from "#feature/feature";
 import { instant, list, textParameter } from "#feature/fields";
 import { type Operation, operation, Refused } from "#feature/operation";
 import { filterByRooms } from "#feature/place-filter";
+import { officeNowMs } from "../../access/credentials.ts";
 import { EXAMPLE_ID } from "../../access/schemas.ts";
 import { roomsFeature } from "../../rooms/feature.ts";
 import { labelOf } from "../../rooms/identity/namesakes.ts";
@@ -30,7 +31,6 @@ import {
 } from "../schemas.ts";
 import { importTable } from "../tables.ts";
 import type { Imports } from "./imports.ts";
-import { findImportablePeriod } from "./period.ts";
 import type { ImportUpload } from "./upload.ts";
 
 const params = v.object({ id: textParameter(EXAMPLE_ID) });
@@ -86,15 +86,12 @@ export const importOperations: readonly Operation<History>[] = [
     needs: "admin",
     body: importPreviewBody,
     returns: importPreviewSchema,
-    run: ({ body, context }) => {
-      const [oldestMs, nowMs] = findImportablePeriod(context);
-      return {
-        oldest: instant(oldestMs),
-        now: instant(nowMs),
-        time_zone: officeWeek(context.replica).zone,
-        rooms: body.rooms.map((text) => previewRoom(text, context)),
-      };
-    },
+    run: ({ body, context }) => ({
+      oldest: instant(0),
+      now: instant(officeNowMs(context)),
+      time_zone: officeWeek(context.replica).zone,
+      rooms: body.rooms.map((text) => previewRoom(text, context)),
+    }),
   }),
   operation({
     at: "POST /v1/import-uploads",

@@ -8,7 +8,7 @@ import { refusal } from "#base/problems/refusals";
 import { isPlausible, unitOf } from "#base/readings/kind";
 import { idStem } from "#base/text/readable-id";
 import { hashOf } from "#base/text/room-name";
-import { SECOND_MS } from "#base/time/time";
+import { DAY_MS, SECOND_MS } from "#base/time/time";
 import type { Caller } from "#feature/caller";
 import type { FeatureContext } from "#feature/feature";
 import { Refused } from "#feature/operation";
@@ -17,10 +17,10 @@ import { newId, officeNowMs, sha256Of } from "../../access/credentials.ts";
 import { roomsFeature } from "../../rooms/feature.ts";
 import { findOrAddRoom } from "../../rooms/room-lifecycle.ts";
 import type { ImportResultDocument, UploadedReadings } from "../schemas.ts";
+import { UPLOAD_DAYS_MAX } from "../shared/import-limits.ts";
 import { importTable } from "../tables.ts";
 import type { BlockStore } from "./block-store.ts";
-import { type PastReadings, packBlocks } from "./blocks.ts";
-import { findImportablePeriod } from "./period.ts";
+import { type PastReading, type PastReadings, packBlocks } from "./blocks.ts";
 
 export class ImportUpload {
   readonly id: string;
@@ -45,18 +45,15 @@ export class ImportUpload {
    */
   add(sent: UploadedReadings): void {
     const { context } = this;
-    const { kind, start, offsets_s: offsets, values } = sent;
+    const { kind, start, offsets_s: offsets, values, summaries } = sent;
     // This only works out the room's key. A new room isn't stored until `finish`.
     const { room } = findOrAddRoom(sent.room, context.use(roomsFeature));
     checkValues(sent);
 
-    const [oldestMs, nowMs] = findImportablePeriod(context);
-    const all = values.map((value, index) => ({
-      atMs: start + (offsets[index] ?? 0) * SECOND_MS,
-      value,
-    }));
+    const nowMs = officeNowMs(context);
+    const all = listReadings(sent);
     const past = all.filter(({ atMs }) => atMs <= nowMs);
-    const readings = past.filter(({ atMs }) => atMs >= oldestMs);
+    const readings = past.filter(({ atMs }) => atMs >= 0);
 
     const sensor = identifySensor(sent.sensor ?? "", room);
     this.save({ room, sensor, kind, intervalMs: sent.interval_s * SECOND_MS, readings });
@@ -66,9 +63,8 @@ export class ImportUpload {
 
     // Hash the request, so that `finish` can recognise a file that was imported before. The number
     // of past readings is included, so a file counts as new once more of it can be imported.
-    const numbersHash = toHex(
-      context.hash(new Uint8Array(new Float64Array(offsets.concat(values)).buffer)),
-    );
+    const numbers = offsets.concat(values, ...Object.values(summaries ?? {}));
+    const numbersHash = toHex(context.hash(new Uint8Array(new Float64Array(numbers).buffer)));
     const content = [sensor, kind, start, numbersHash, past.length];
     this.hashes.push(sha256Of(context, JSON.stringify(content)));
   }
@@ -87,7 +83,7 @@ export class ImportUpload {
 
     // An earlier import of the same file makes this one unnecessary, with two exceptions. It may
     // lack blocks, because its Pi failed before others had a copy. Or it may have skipped more
-    // readings as too old, because the office kept less history then. In both cases, the new import
+    // readings as too old, because version 0.6.0 limited their age. In both cases, the new import
     // replaces it.
     const earlier = importTable
       .rows(context.replica)
@@ -125,19 +121,41 @@ export class ImportUpload {
 
     row.blocks += blocks.length;
     row.readings += past.readings.length;
-    for (const { atMs } of past.readings) {
+    for (const { atMs, summary } of past.readings) {
+      const lastMs = atMs + ((summary?.durationS ?? 1) - 1) * SECOND_MS;
       row.fromMs = Math.min(row.fromMs, Math.floor(atMs));
-      row.toMs = Math.max(row.toMs, Math.floor(atMs));
+      row.toMs = Math.max(row.toMs, Math.floor(lastMs));
     }
   }
 }
 
-function checkValues({ kind, offsets_s, values }: UploadedReadings): void {
-  if (offsets_s.length !== values.length) {
-    throw new Refused(422, 'The lists "offsets_s" and "values" must have the same length.');
+/** Joins the lists of a request. Throws `Refused` if they don't fit together. */
+function listReadings({ start, offsets_s, values, summaries }: UploadedReadings): PastReading[] {
+  const lists = [offsets_s, ...Object.values(summaries ?? {})];
+  if (lists.some(({ length }) => length !== values.length)) {
+    throw new Refused(422, 'All lists must have the same length as "values".');
   }
 
-  const impossible = values.find((value) => !isPlausible(kind, value));
+  // Periods are stored by the hour, so overlapping ones could multiply the work of one request.
+  const totalS = summaries?.durations_s.reduce((sum, durationS) => sum + durationS, 0) ?? 0;
+  if (totalS * SECOND_MS > 2 * UPLOAD_DAYS_MAX * DAY_MS) {
+    throw new Refused(422, "The periods of the readings overlap. Check their durations.");
+  }
+
+  return values.map((value, index) => ({
+    atMs: start + (offsets_s[index] ?? 0) * SECOND_MS,
+    value,
+    summary: summaries && {
+      durationS: Math.max(1, Math.round(summaries.durations_s[index] ?? 0)),
+      min: Math.min(value, summaries.minimums[index] ?? value),
+      max: Math.max(value, summaries.maximums[index] ?? value),
+    },
+  }));
+}
+
+function checkValues({ kind, values, summaries }: UploadedReadings): void {
+  const all = values.concat(summaries?.minimums ?? [], summaries?.maximums ?? []);
+  const impossible = all.find((value) => !isPlausible(kind, value));
   if (impossible === undefined) return;
   throw new Refused(
     422,

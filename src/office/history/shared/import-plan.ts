@@ -5,14 +5,18 @@ import type { LanguageCode } from "#base/language/languages";
 import { textsIn } from "#base/language/translate";
 import type { UnderstoodFile } from "#base/readings/files/interpret";
 import { countReadings } from "#base/readings/files/series";
-import type { ImportPreviewDocument } from "../schemas.ts";
+import { ROOM_KINDS } from "#base/readings/kind";
+import { PERIODS } from "#base/time/period-lengths";
+import type { ImportDocument, ImportPreviewDocument } from "../schemas.ts";
 import type { UploadResult } from "./upload.ts";
 
 export type ReadingsPlan = ReturnType<typeof planImport>;
 
 /** The names of the rooms that the files have readings for. */
 export function listRooms(files: readonly UnderstoodFile[]): readonly string[] {
-  return [...new Set(files.flatMap(({ series }) => series.map(({ room }) => room)))];
+  return [...new Set(files.flatMap(({ series }) => series.map(({ room }) => room)))].filter(
+    Boolean,
+  );
 }
 
 /**
@@ -50,4 +54,23 @@ export function describeResult(file: string, result: UploadResult, language: Lan
   const imported = t("imported", { file, count: result.import.readings });
   // `isCopied` means that a second Pi has all the readings too.
   return `${imported} ${t(result.isCopied ? "copied" : "notCopied")}`;
+}
+
+/**
+ * Returns a link to the History page for each kind of reading that it can show. The links have the
+ * shortest period that covers the import, or else the import's last year.
+ */
+export function listChartLinks({ from, to, kinds }: ImportDocument) {
+  // A chart ends after the step that contains the last reading.
+  const findEndS = (stepS: number) => (Math.floor(Date.parse(to) / 1_000 / stepS) + 1) * stepS;
+  const fitting = Object.entries(PERIODS).find(
+    ([, { spanS, stepS }]) => findEndS(stepS) - spanS <= Date.parse(from) / 1_000,
+  );
+  const [period, { stepS }] = fitting ?? ["year", PERIODS.year];
+  const until = new Date(findEndS(stepS) * 1_000).toISOString();
+
+  return ROOM_KINDS.filter((kind) => kinds.includes(kind)).map((kind) => ({
+    kind,
+    hash: `#/compare?kind=${kind}&period=${period}&until=${until}`,
+  }));
 }

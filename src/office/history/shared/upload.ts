@@ -1,5 +1,6 @@
 // Sends the readings of a file to a Pi. The command line, the dashboard and the demo all use this.
 
+import { buildSummaries, type TimedValues } from "#base/readings/files/points";
 import type { Kind } from "#base/readings/kind";
 import { DAY_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { ImportCopiesDocument, ImportResultDocument } from "../schemas.ts";
@@ -8,7 +9,7 @@ import { IMPORT_NAME_LENGTH_MAX, UPLOAD_DAYS_MAX, UPLOAD_READINGS_MAX } from "./
 /** The Pi answers each check after a second, so this allows about five minutes. */
 const COPY_CHECKS_MAX = 300;
 
-export interface UploadSeries {
+export interface UploadSeries extends Pick<TimedValues, "summaries"> {
   /** The key or name of a room. */
   readonly room: string;
   /** The name of the sensor. It can be empty. */
@@ -64,7 +65,7 @@ export async function uploadImport(
   await Promise.all([sendRemaining(), sendRemaining()]);
 
   const result = (await send("POST", `${path}/finish`)) as ImportResultDocument;
-  // There was nothing to import, for example because all readings were too old.
+  // There was nothing to import, for example because all readings are in the future.
   if (result.import === null) return { ...result, isCopied: false };
 
   onProgress({ stage: "copying", share: 1 });
@@ -75,8 +76,10 @@ function* listRequests(all: readonly UploadSeries[]) {
   for (const series of all) yield* splitIntoRequests(series);
 }
 
-function* splitIntoRequests({ room, sensor, kind, intervalMs, times, values }: UploadSeries) {
+function* splitIntoRequests(series: UploadSeries) {
+  const { room, sensor, kind, intervalMs, times, values, summaries } = series;
   for (let index = 0; index < times.length; ) {
+    const first = index;
     const startMs = times[index] as Millis;
     const body = {
       room,
@@ -94,7 +97,9 @@ function* splitIntoRequests({ room, sensor, kind, intervalMs, times, values }: U
       body.offsets_s.push(Math.floor(offsetMs / SECOND_MS));
       body.values.push(values[index] as number);
     }
-    yield body;
+
+    const part = summaries && buildSummaries((name) => [...summaries[name].subarray(first, index)]);
+    yield part ? { ...body, summaries: part } : body;
   }
 }
 

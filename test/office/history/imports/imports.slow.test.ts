@@ -149,14 +149,14 @@ test("importing a file again changes nothing, even through another Pi", async (t
   assert.deepEqual(await listImports(hall), before);
 });
 
-test("readings that are too old or in the future are counted", async (t) => {
+test("old readings are imported, and those in the future are counted", async (t) => {
   const { lab, todayMs } = await startOffice(t);
   const hourAt = (days: number) =>
     createSeries(todayMs + days * DAY_MS, todayMs + days * DAY_MS + HOUR_MS, 22);
 
   const mixed = await importInto(lab, [hourAt(-900), hourAt(-800), hourAt(-2), hourAt(2)]);
-  assert.deepEqual([mixed.too_old, mixed.import?.readings, mixed.in_future], [24, 12, 12]);
-  assert.equal((await importInto(lab, [hourAt(-900)])).outcome, "nothing-to-import");
+  assert.deepEqual([mixed.too_old, mixed.import?.readings, mixed.in_future], [0, 36, 12]);
+  assert.equal((await importInto(lab, [hourAt(2)])).outcome, "nothing-to-import");
 });
 
 test("an interrupted upload has no effect, and its space is freed", async (t) => {
