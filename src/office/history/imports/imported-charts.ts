@@ -110,7 +110,11 @@ export class ImportedCharts {
       const { holdMs } = decoded.value;
       let { buckets } = decoded.value;
       if (holdMs === 0 && tier === "minute") {
-        buckets = PackedBuckets.of(buckets.unpacked().flatMap(spreadOverMinutes));
+        // A query that refuses hourly means, such as for occupancy, mustn't get them as minutes.
+        const acceptsHours = query.tiers?.includes("hour") ?? true;
+        const periods = buckets.unpacked().map(spreadOverMinutes);
+        const usable = periods.filter((minutes) => acceptsHours || minutes.length === 1);
+        buckets = PackedBuckets.of(usable.flat());
       }
 
       buckets = buckets.between(-Infinity, query.toMs);

@@ -3,12 +3,17 @@ import test, { type TestContext } from "node:test";
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { historyFeature } from "#office/history/feature";
 import type { PastReadings } from "#office/history/imports/blocks";
-import type { HistorySpaceDocument, ImportDocument } from "#office/history/schemas";
+import type {
+  HistoryDocument,
+  HistorySpaceDocument,
+  ImportDocument,
+} from "#office/history/schemas";
 import { type SendToPi, type UploadSeries, uploadImport } from "#office/history/shared/upload";
 import { SqliteHistory } from "#office/history/storage/file-sqlite";
 import { importTable } from "#office/history/tables";
 import { reportFeature } from "#office/report/feature";
 import { MemoryOffice, type MemoryPi } from "../../../support/memory-office.ts";
+import { readCsvText } from "../../../support/read-csv.ts";
 import { ALL_HOURS } from "../../report/ask-report.ts";
 import { chart, findReadersOfPeak, nowOf, pass, READERS } from "../readers.ts";
 
@@ -157,6 +162,47 @@ test("old readings are imported, and those in the future are counted", async (t)
   const mixed = await importInto(lab, [hourAt(-900), hourAt(-800), hourAt(-2), hourAt(2)]);
   assert.deepEqual([mixed.too_old, mixed.import?.readings, mixed.in_future], [0, 36, 12]);
   assert.equal((await importInto(lab, [hourAt(2)])).outcome, "nothing-to-import");
+});
+
+test("the rows of an export keep their range, weight and duration on every Pi", async (t) => {
+  const { lab, hall } = await startOffice(t);
+  const dayMs = Date.UTC(2021, 6, 26);
+  const lines = [
+    "time,room,kind,value,min,max,unit,duration_s,room_name,device",
+    "2021-07-26T12:00:00Z,old-key,temperature,77,77,77,degF,60,Lab,",
+    "2021-07-26T09:30:00Z,old-key,temperature,68,59,86,degF,3600,Lab,",
+    "2021-07-26T10:00:00Z,old-key,co2,1100.125,900,1300,ppm,3600,Lab,",
+    "2021-07-26T12:00:00Z,old-key,co2,1200,1200,1200,ppm,1800,Lab,",
+    ...["motion", "contact", "count"].map(
+      (kind) => `2021-07-26T10:00:00Z,old-key,${kind},0.25,0,1,,3600,Lab,`,
+    ),
+  ];
+  const { series, warnings } = await readCsvText("rooms.csv", lines.join("\r\n"));
+  assert.deepEqual(warnings, []);
+  await importInto(lab, series);
+
+  assert.deepEqual(await chart(hall, dayMs, dayMs + DAY_MS, "1min"), [
+    ...Array(60).fill([20, 15, 30]),
+    [25, 25, 25],
+  ]);
+  const [day] = await chart(hall, dayMs, dayMs + DAY_MS, "1d");
+  assert.equal(day?.[0]?.toFixed(2), "20.08");
+
+  for (const kind of ["motion", "contact", "count"]) {
+    const query = `room=lab&kind=${kind}&from=2021-07-25&to=2021-07-27&step=1h`;
+    const { points } = await hall.office.wait(
+      hall.call<HistoryDocument>(`GET /v1/history?${query}`),
+    );
+    assert.deepEqual(
+      points.map(([, ...figures]) => figures),
+      [[0.25, 0, 1]],
+      kind,
+    );
+  }
+
+  // An hourly mean doesn't say when the room was in use.
+  const report = await reportOnLab(hall, dayMs);
+  assert.deepEqual([report?.bad_air_h, report?.used_h], [1.5, null]);
 });
 
 test("an interrupted upload has no effect, and its space is freed", async (t) => {
