@@ -219,7 +219,8 @@ function explainIfEmpty({ explanation, series }: UnderstoodFile): readonly strin
 
   return [
     `No readings were recognised in ${explanation.file}.`,
-    "Use --column to specify what each column contains.",
+    "The table above says why each column is ignored.",
+    "If its kind or unit is missing or wrong, specify that with --column.",
   ];
 }
 
