@@ -53,6 +53,7 @@ process.stderr.on("error", () => {});
 // All output is filtered here, so that text from the network can't control the terminal.
 const colours = process.stdout.isTTY === true ? "on" : "off";
 const stdout = (text: string) => void process.stdout.write(visibleLines(text, colours));
+const flushStdout = () => new Promise((resolve) => process.stdout.write("", resolve));
 const stderr = (text: string) => void process.stderr.write(visibleLines(text, "off"));
 /**
  * `hints.local(text)` rewrites the commands that a message suggests, such as "watercooler rooms",
@@ -67,6 +68,7 @@ export async function main(): Promise<void> {
   process.exitCode = await runCli(process.argv.slice(2), {
     version,
     stdout,
+    flushStdout,
     stderr: (text) => stderr(hints.local(text)),
     hints,
     isTty: process.stdout.isTTY === true,
@@ -105,7 +107,7 @@ export async function main(): Promise<void> {
   }
 
   // Writes to a pipe are asynchronous: exiting earlier would cut the output off.
-  await new Promise((resolve) => process.stdout.write("", resolve));
+  await flushStdout();
   // A handle that a library left open must not keep the process running.
   process.exit();
 }

@@ -4,8 +4,8 @@
 // The queue therefore starts one request in each iteration of the loop, and serves its clients in
 // rotation. This is Nagle's fair queueing (RFC 970), with requests in place of packets.
 //
-// A "lane" is a class of requests: changes, reads or costly requests such as charts. A "line" holds
-// the requests of one client in one lane.
+// A "lane" is a class of requests: changes, reads, costly requests such as charts, or the parts of
+// downloads. A "line" holds the requests of one client in one lane.
 
 import { refusal } from "#base/problems/refusals";
 import type { Clock, Millis } from "#base/time/time";
@@ -15,12 +15,13 @@ import { type Operation, Refused } from "#feature/operation";
 /**
  * Each client has a separate line in each lane, so that its changes and quick reads never wait for
  * its own charts. A lane limits the requests that are in progress, for each client and in total.
- * Only costly requests need so much memory that their total matters.
+ * Only costly requests and downloads need so much memory that their total matters.
  */
 export const LANES = {
   change: { perClient: 8, total: Infinity },
   read: { perClient: 8, total: Infinity },
   costly: { perClient: 2, total: 6 },
+  download: { perClient: 1, total: 2 },
 } as const;
 export type Lane = keyof typeof LANES;
 
@@ -67,7 +68,7 @@ export function chooseLane({ method, isCostly }: Operation): Lane {
 
 export class RequestQueue {
   private readonly lines = new Map<string, Line>();
-  private readonly running: Record<Lane, number> = { change: 0, read: 0, costly: 0 };
+  private readonly running: Record<Lane, number> = { change: 0, read: 0, costly: 0, download: 0 };
   private state: "ready" | "resting" = "ready";
   private turns = 0;
 

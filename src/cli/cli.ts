@@ -15,10 +15,12 @@ export interface Cli extends CliDeps {
   /** The client for the Pi's API. Reading this throws an `ExitError` if the address is invalid. */
   readonly api: NodeClient;
   /**
-   * Prints data such as CSV or YAML unchanged. In contrast, `stdout` rewrites any `watercooler`
+   * Prints data such as YAML unchanged. In contrast, `stdout` rewrites any `watercooler`
    * commands that a text suggests, so that they work as shown on this computer.
    */
   printData(text: string): void;
+  /** Downloads a CSV file from the API, and prints it as it arrives. */
+  printCsv(path: string): Promise<void>;
   printJson(document: unknown): void;
   /** Prints the document if `--json` was given, and otherwise the text. */
   report(document: unknown, text: string): void;
@@ -31,6 +33,10 @@ export interface Cli extends CliDeps {
   degrees(): Promise<Degrees>;
 }
 
+const INCOMPLETE_FILE =
+  "Some readings are missing from this file. Either only an offline Pi has them, or this Pi has " +
+  "no space for them.\n";
+
 export function cliOf(deps: CliDeps, options: NodeApiOptions): Cli {
   let client: NodeClient | undefined;
   const cli: Cli = {
@@ -42,6 +48,14 @@ export function cliOf(deps: CliDeps, options: NodeApiOptions): Cli {
     },
     stdout: (text) => deps.stdout(cli.json ? text : deps.hints.office(text)),
     printData: deps.stdout,
+    async printCsv(path) {
+      const { isComplete, parts } = await cli.api.csv(path);
+      for await (const lines of parts) {
+        deps.stdout(lines);
+        await deps.flushStdout();
+      }
+      if (!isComplete) deps.stderr(INCOMPLETE_FILE);
+    },
     printJson: (document) => deps.stdout(`${visibleJson(document, 2)}\n`),
     report: (document, text) => (cli.json ? cli.printJson(document) : cli.stdout(text)),
     table(items, columns) {

@@ -28,6 +28,8 @@ const SLOW_ANSWER_MS_MAX: Readonly<Record<string, number>> = {
   "/v1/office-file": 120_000,
   "/v1/sessions": 30_000,
 };
+/** A download may take any time, but it fails if the Pi sends nothing for this long. */
+const SILENCE_MS_MAX = 60_000;
 /** The size limit for a response. No response is this large, even with 200 nodes. */
 const ANSWER_MB_MAX = 32;
 
@@ -79,6 +81,16 @@ interface Exchange {
 interface Answer {
   readonly status: number;
   readonly text: string;
+}
+
+interface CsvDownload {
+  /** False if the Pi lacks readings that it can't fetch, such as those of an offline Pi. */
+  readonly isComplete: boolean;
+  /**
+   * The text in pieces of whole lines, without a byte order mark. It is downloaded as fast as it is
+   * read. Reading throws an `ExitError` if the download breaks off.
+   */
+  readonly parts: AsyncIterable<string>;
 }
 
 /** A client for the API of one node. */
@@ -153,10 +165,54 @@ export class NodeClient {
     return document;
   }
 
-  async csv(path: string): Promise<string> {
-    const { status, text } = await this.exchange({ path, method: "GET", accept: "text/csv" });
-    if (status !== 200) throw this.refusal(path, status, parseJson(text));
-    return text;
+  /** Starts to download a CSV file of any size. Throws an `ExitError` if the Pi refuses. */
+  async csv(path: string): Promise<CsvDownload> {
+    const timeout = new AbortController();
+    const timer = setTimeout(() => timeout.abort(), SILENCE_MS_MAX);
+    try {
+      const response = await this.open({ path, method: "GET", accept: "text/csv" }, timeout.signal);
+      const { statusCode: status = 0, headers } = response;
+      if (status !== 200) throw this.refusal(path, status, parseJson(await readBody(response)));
+
+      const isComplete = headers["watercooler-complete"] !== "false";
+      return { isComplete, parts: this.readLines(response) };
+    } catch (error) {
+      throw this.failure(error, timeout.signal);
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+
+  private async *readLines(response: IncomingMessage): AsyncGenerator<string> {
+    const decoder = new TextDecoder();
+    const watchForSilence = () => setTimeout(() => response.destroy(), SILENCE_MS_MAX);
+    let timer = watchForSilence();
+    let unfinished = "";
+    try {
+      for await (const bytes of response as AsyncIterable<Buffer>) {
+        // The time that our own reader takes doesn't count as silence.
+        clearTimeout(timer);
+        const text = unfinished + decoder.decode(bytes, { stream: true });
+        const end = text.lastIndexOf("\n") + 1;
+        unfinished = text.slice(end);
+        yield text.slice(0, end);
+        timer = watchForSilence();
+      }
+    } catch {
+      throw this.brokenOff();
+    } finally {
+      clearTimeout(timer);
+    }
+    if (unfinished !== "") throw this.brokenOff();
+  }
+
+  private brokenOff(): ExitError {
+    const message = `The download from ${this.base} was interrupted, so the file is incomplete.`;
+    if (this.signal.aborted) return new ExitError(EXIT.failed, message);
+    return new ExitError(
+      EXIT.unreachable,
+      `${message} Try again, or choose another Pi with --node.`,
+    );
   }
 
   /**
@@ -210,6 +266,28 @@ export class NodeClient {
 
   /** Sends one HTTP request, and returns the response's status and text, whatever the status. */
   private async exchange(exchange: Exchange): Promise<Answer> {
+    // "/v1/history/rooms?kind=co2" gives "/v1/history".
+    const resource = exchange.path.split(/[/?]/, 3).join("/");
+    const timeout = AbortSignal.timeout(SLOW_ANSWER_MS_MAX[resource] ?? ANSWER_MS_MAX);
+    try {
+      const response = await this.open(exchange, timeout);
+      return { status: response.statusCode ?? 0, text: await readBody(response) };
+    } catch (error) {
+      throw this.failure(error, timeout);
+    }
+  }
+
+  /** Explains why a request has failed, and lets the next request try another address. */
+  private failure(error: unknown, timeout: AbortSignal): ExitError {
+    if (error instanceof ExitError) return error;
+
+    this.address.release();
+    if (this.signal.aborted) return new ExitError(EXIT.failed, "The command was interrupted.");
+    return this.unreachable(timeout.aborted ? "ETIMEDOUT" : failureCode(error));
+  }
+
+  /** Sends one HTTP request, and returns the response as soon as its headers have arrived. */
+  private async open(exchange: Exchange, timeout: AbortSignal): Promise<IncomingMessage> {
     const { path, method, body, accept = "application/json" } = exchange;
     const authorization = await this.authorization();
 
@@ -218,9 +296,6 @@ export class NodeClient {
     const isSecure = url.protocol === "https:" && socketPath === undefined;
     const { request } = isSecure ? await import("node:https") : await import("node:http");
 
-    // "/v1/history/rooms?kind=co2" gives "/v1/history".
-    const resource = path.split(/[/?]/, 3).join("/");
-    const timeout = AbortSignal.timeout(SLOW_ANSWER_MS_MAX[resource] ?? ANSWER_MS_MAX);
     const options: RequestOptions = {
       ...(socketPath === undefined ? {} : { protocol: "http:", socketPath }),
       signal: AbortSignal.any([timeout, this.signal]),
@@ -238,18 +313,9 @@ export class NodeClient {
     return new Promise((resolve, reject) => {
       const call = request(url, options, (response) => {
         this.address.pin(response.socket.remoteAddress);
-        readBody(response).then((text) => {
-          resolve({ status: response.statusCode ?? 0, text });
-        }, fail);
+        resolve(response);
       });
-      const fail = (error: Error) => {
-        this.address.release();
-        if (error instanceof ExitError) reject(error);
-        else if (this.signal.aborted)
-          reject(new ExitError(EXIT.failed, "The command was interrupted."));
-        else reject(this.unreachable(timeout.aborted ? "ETIMEDOUT" : failureCode(error)));
-      };
-      call.on("error", fail);
+      call.on("error", reject);
       call.end(body);
     });
   }

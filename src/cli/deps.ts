@@ -15,6 +15,8 @@ import type { DemoOptions } from "#demo/demo";
 export interface CliDeps {
   readonly version: string;
   stdout(text: string): void;
+  /** Resolves when all output has been taken by its reader, such as the next command in a pipe. */
+  flushStdout(): Promise<unknown>;
   stderr(text: string): void;
   readonly hints: CommandHints;
   /** Whether standard output is a terminal. */

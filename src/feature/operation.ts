@@ -58,6 +58,8 @@ export class Encoded {
       readonly headers?: Readonly<Record<string, string>>;
       /** A file to stream instead of `body`. `length` is its size in bytes. */
       readonly file?: { readonly path: string; readonly length: number };
+      /** The text that follows `body`. Each part is computed when the client is ready for it. */
+      readonly rest?: AsyncIterableIterator<string>;
     } = {},
   ) {}
 }

@@ -381,8 +381,9 @@ function historyPage({ points, ...history }: HistoryDocument): string {
   const steps = Math.floor((Date.parse(history.to) - fromMs) / SECOND_MS / history.step_s) + 1;
   const step_s = history.step_s * Math.ceil(steps / POINTS_MAX);
 
+  // Use the middle of each step, because days begin an hour earlier after the clocks change.
   const groups = groupBy(points, ([time]) =>
-    Math.floor((Date.parse(time) - fromMs) / SECOND_MS / step_s),
+    Math.floor(((Date.parse(time) - fromMs) / SECOND_MS + history.step_s / 2) / step_s),
   );
   const rows = [...groups.values()].map((group) => [group[0]?.[0], ...summarisePoints(group)]);
   const [lowest = null, mean = null, highest = null] =

@@ -13,7 +13,9 @@ const SERIES = {
   step_s: 600,
   points: [0, 1, 2, 3, 7, 8, 9, 10, 11].map((step) => [timeAt(10 * step), 20 + step, 19, 32]),
 };
-const CSV = "time,mean (degC),min (degC),max (degC)\r\n2026-11-21T08:00:00.000Z,20,19,32\r\n";
+const CSV =
+  "time,room,kind,value,min,max,unit,duration_s,room_name,device\r\n" +
+  '2026-11-21T08:00:00Z,lab,temperature,20,19,32,degC,600,"Lab",\r\n';
 const ARGS = ["history", "lab", "temperature", "--from", "-2h", "--step", "10min"];
 
 test("history draws a chart with gaps, the value range and a time axis", async (context) => {

@@ -22,6 +22,7 @@ export async function runInProcess(
     stdout: (text) => {
       printed.stdout += text;
     },
+    flushStdout: async () => {},
     stderr: (text) => {
       printed.stderr += text;
     },

@@ -254,7 +254,7 @@ test("the dashboard follows a real mesh through changes, a partition and the los
   await chartAction(page, "Download CSV: Kitchen");
   const file = await download;
   assert.equal(file.suggestedFilename(), "kitchen-temperature.csv");
-  assert.match(readFileSync(await file.path(), "utf8"), /^\uFEFFtime,mean \(degC\),[^\n]*\n\d{4}-/);
+  assert.match(readFileSync(await file.path(), "utf8"), /^\uFEFFtime,room,kind,[^\n]*\n\d{4}-/);
   await openView(page, "Rooms");
 
   // A button splits the demo's network in two and joins it again.

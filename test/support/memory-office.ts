@@ -343,7 +343,11 @@ export class MemoryPi {
 
     const input = { params, query, body, headers: sender.headers ?? {} };
     const result = await callOperation(route, input, caller, this.context);
-    if (result instanceof Encoded && result.type.startsWith("text/csv")) return result.body as T;
+    if (result instanceof Encoded && result.type.startsWith("text/csv")) {
+      let text = String(result.body);
+      for await (const part of result.http.rest ?? []) text += part;
+      return text as T;
+    }
     return result instanceof Encoded ? JSON.parse(String(result.body)) : (result as T);
   }
 

@@ -21,6 +21,7 @@ import { RequestQueue } from "../request-queue.ts";
 import { BODY_BYTES_MAX, keepBodiesRaw } from "./body.ts";
 import { checkHost, checkRate, checkTarget } from "./checks.ts";
 import { addCrossOriginRules, type OfficeNames } from "./cross-origin.ts";
+import { Downloads } from "./downloads.ts";
 import { sendProblem, toClientError, UNKNOWN_PATH } from "./error-responses.ts";
 import { callerOf, operationRoute } from "./operation-route.ts";
 import type { OwnNamesReader } from "./own-names.ts";
@@ -95,8 +96,10 @@ export class ApiApp implements RunningApi {
       this.countResponse(request.routeOptions.config.operationPath ?? "none", reply.statusCode);
     });
 
+    const { authorizer, queue } = this;
+    const downloads = new Downloads(queue, options.context);
     for (const route of this.routes) {
-      const httpRoute = operationRoute(route, this.authorizer, this.queue, options.context);
+      const httpRoute = operationRoute(route, authorizer, queue, downloads, options.context);
       if (httpRoute.url === LIVE_PATH) this.addLiveRoute(httpRoute);
       else fastify.route(httpRoute);
     }

@@ -14,6 +14,7 @@ import type { Authorizer } from "../auth/authorize.ts";
 import { callOperation } from "../call.ts";
 import { chooseLane, type RequestQueue } from "../request-queue.ts";
 import { parseBody } from "./body.ts";
+import type { Downloads } from "./downloads.ts";
 import { type PathParams, patternOf, queryOf, type Route } from "./router.ts";
 
 /** The fastest level suits a Pi, and already shrinks JSON well. The threshold is in bytes. */
@@ -30,6 +31,7 @@ export function operationRoute(
   route: Route,
   authorizer: Authorizer,
   queue: RequestQueue,
+  downloads: Downloads,
   context: FeatureContext,
 ): RouteOptions {
   const { operation } = route;
@@ -61,9 +63,10 @@ export function operationRoute(
       // request if its client hangs up. Changes get none, because a small device may hang up as
       // soon as it has sent a reading.
       const lane = chooseLane(operation);
-      const signal = lane === "change" ? undefined : ended;
+      const signal = lane === "change" ? undefined : ended.signal;
+      const delivered = once(ended.signal, "abort");
 
-      await queue.run({ clientKey, lane, signal, delivered: once(ended, "abort") }, async () => {
+      await queue.run({ clientKey, lane, signal, delivered }, async () => {
         const input = {
           params: request.params as PathParams,
           query: queryOf(request.url),
@@ -71,18 +74,20 @@ export function operationRoute(
           headers: request.headers,
         };
         const result = await callOperation(route, input, caller, context);
-        sendResult(reply.code(operation.status), result);
+        sendResult(reply.code(operation.status), result, downloads);
+        // A download has its own limits, so it doesn't hold up its client's charts.
+        if (result instanceof Encoded && result.http.rest) ended.abort("streaming");
       });
       return reply;
     },
   };
 }
 
-/** Returns a signal that aborts when a response has been sent, or its connection has closed. */
-function watchResponse(response: ServerResponse): AbortSignal {
+/** Returns a controller that aborts when a response has been sent, or its connection has closed. */
+function watchResponse(response: ServerResponse): AbortController {
   const ended = new AbortController();
   finished(response, () => ended.abort("ended"));
-  return ended.signal;
+  return ended;
 }
 
 /** Returns the caller that the route's `onRequest` hook has authorised. */
@@ -90,15 +95,19 @@ export function callerOf(request: FastifyRequest): Caller {
   return request.getDecorator<Caller>("caller");
 }
 
-function sendResult(reply: FastifyReply, result: unknown): FastifyReply {
+function sendResult(reply: FastifyReply, result: unknown, downloads: Downloads): FastifyReply {
   const { statusCode } = reply;
   reply.header("Cache-Control", "no-store");
   if (statusCode === 204) return reply.send();
 
   const { type, body, http } =
     result instanceof Encoded ? result : encodedJson(visibleJson(result), statusCode);
-  const { status = statusCode, headers = {}, file } = http;
+  const { status = statusCode, headers = {}, file, rest } = http;
+  const bytes = Buffer.isBuffer(body) ? body : Buffer.from(body);
+  const { clientKey = "" } = callerOf(reply.request);
+  const payload = rest ? downloads.start(reply, clientKey, bytes, rest) : bytes;
+
   reply.code(status).type(type).headers(headers);
-  if (file === undefined) return reply.send(Buffer.isBuffer(body) ? body : Buffer.from(body));
+  if (file === undefined) return reply.send(payload);
   return reply.header("Content-Length", file.length).send(createReadStream(file.path));
 }

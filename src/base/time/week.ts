@@ -43,8 +43,8 @@ const HOUR_MINUTES = 60;
 /** Offsets change only at full quarters of an hour. */
 const QUARTER_MS = HOUR_MS / 4;
 const HALF_YEAR_MS = 182 * DAY_MS;
-/** The size of the cache of offsets. It is enough for all the days that `workingPeriod` checks. */
-const OFFSETS_MAX = 1_000;
+/** The size of the cache of offsets. It is enough for a history of several years. */
+const OFFSETS_MAX = 4_000;
 /** How far `workingPeriod` looks ahead. This is longer than an office's summer break. */
 const DAYS_AHEAD = 42;
 
@@ -77,6 +77,13 @@ function offsetMs(zone: string, wallMs: Millis): Millis {
   // Avoid `Intl` if possible. Its first use allocates 2 MB, and maps 6 MB of the Node.js binary.
   if (zone === "UTC") return 0;
 
+  // On almost all days, the offset stays the same, so one look-up for each day is enough.
+  const dayMs = Math.floor(wallMs / DAY_MS) * DAY_MS;
+  const atStart = cachedOffsetMs(zone, dayMs);
+  return atStart === cachedOffsetMs(zone, dayMs + DAY_MS) ? atStart : cachedOffsetMs(zone, wallMs);
+}
+
+function cachedOffsetMs(zone: string, wallMs: Millis): Millis {
   if (cached.zone !== zone) cached = { zone, offsets: new Map() };
   const { offsets } = cached;
   const quarter = Math.floor(wallMs / QUARTER_MS);

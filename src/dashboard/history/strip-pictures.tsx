@@ -41,9 +41,13 @@ function rangeOf({ comfort }: OfficeHistoryDocument["rooms"][number]): ComfortRa
 export function drawStrips(history: OfficeHistoryDocument) {
   const fromMs = Date.parse(history.from);
   const stepMs = history.step_s * 1_000;
-  const stepOf = (at: string) => (Date.parse(at) - fromMs) / stepMs;
-  const timeOf = (step: number) => new Date(fromMs + step * stepMs).toISOString();
-  const steps = stepOf(history.to);
+  const steps = (Date.parse(history.to) - fromMs) / stepMs;
+  // Days differ in length when the clocks change, so we round, and prefer the points' own times.
+  const stepOf = (at: string) => Math.round((Date.parse(at) - fromMs) / stepMs);
+  const times = new Set(history.rooms.flatMap(({ points }) => points.map(([time]) => time)));
+  const timeOf = (step: number) =>
+    [...times].find((time) => stepOf(time) === step) ??
+    new Date(fromMs + step * stepMs).toISOString();
 
   const ranges = history.rooms.map(rangeOf);
   const heightOf = createScale(history, ranges);

@@ -8,11 +8,12 @@
 import type { NodeId } from "#base/id";
 import type { Kind } from "#base/readings/kind";
 import { freshMs } from "#base/readings/validity";
-import type { Millis } from "#base/time/time";
+import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { combinedValue, countingGroups, type RoomRule } from "../rooms/room-rule.ts";
 import type { ExcludedSpans } from "./exclusions/excluded-spans.ts";
 import { type Bucket, toSteps } from "./storage/bucket.ts";
 import type { PackedBuckets } from "./storage/packed-buckets.ts";
+import { countSteps, findStep, startOfStep, type TimeAxis } from "./time-axis.ts";
 
 /** Consecutive buckets of one series, each `lengthMs` long. There is at least one. */
 export interface BucketRun {
@@ -39,15 +40,18 @@ export interface SensorLine {
   readonly runs: SensorRun[];
 }
 
-interface Axis {
+interface Axis extends TimeAxis {
   readonly kind: Kind;
-  readonly fromMs: Millis;
-  /** The end of the chart, exclusive. */
-  readonly toMs: Millis;
-  readonly stepMs: Millis;
 }
 
 export type StepFigure = "mean" | "min" | "max";
+
+/** A step that has a value, in the kind's unit. `atMs` is its start. */
+export interface HistoryRow extends Readonly<Record<StepFigure, number>> {
+  readonly atMs: Millis;
+  /** How much of the step has a valid reading. This is greater than 0. */
+  readonly coveredMs: Millis;
+}
 
 /** A sensor's values for each step, in the stored unit, such as hundredths. NaN means no value. */
 interface Figures extends Readonly<Record<StepFigure, Float64Array>> {
@@ -55,7 +59,7 @@ interface Figures extends Readonly<Record<StepFigure, Float64Array>> {
   readonly counts: Float64Array;
 }
 
-interface SteppedLine extends Omit<SensorLine, "runs"> {
+interface SteppedLine extends SensorLine {
   /** The time of the sensor's last reading. */
   readonly lastMs: Millis;
   readonly figures: Figures;
@@ -76,7 +80,7 @@ export class ChartSteps {
         ({ buckets, shiftMs }) => buckets.get(buckets.length - 1).atMs + shiftMs,
       );
       const lastMs = ends.reduce((latest, endMs) => Math.max(latest, endMs), -Infinity);
-      return { node, sensor, isRemoved, lastMs, figures: computeFigures(axis, runs) };
+      return { node, sensor, isRemoved, runs, lastMs, figures: computeFigures(axis, runs) };
     });
   }
 
@@ -96,6 +100,47 @@ export class ChartSteps {
     );
   }
 
+  /** Returns the steps that have a value. The first step is cut off before `sinceMs`. */
+  rows(sinceMs: Millis): HistoryRow[] {
+    const lowest = this.values("min");
+    const highest = this.values("max");
+    const covered = this.measureCoverage(sinceMs);
+    const coveredByFallback = this.fallback?.measureCoverage(sinceMs);
+
+    const rows: HistoryRow[] = [];
+    this.values("mean").forEach((mean, step) => {
+      const coveredMs = covered[step] || coveredByFallback?.[step];
+      if (Number.isNaN(mean) || !coveredMs) return;
+
+      const atMs = Math.max(sinceMs, startOfStep(this.axis, step));
+      rows.push({ atMs, mean, min: lowest[step] ?? mean, max: highest[step] ?? mean, coveredMs });
+    });
+    return rows;
+  }
+
+  /** Returns the milliseconds of each step in which at least one sensor had a valid reading. */
+  private measureCoverage(sinceMs: Millis): Float64Array {
+    const { axis } = this;
+    // Reports count every minute that has a value in full, and the two must agree.
+    const unitMs = axis.stepMs < MINUTE_MS ? SECOND_MS : MINUTE_MS;
+    const periods = this.lines
+      .flatMap(({ runs }) => runs.flatMap(listValidPeriods))
+      .sort((left, right) => left.fromMs - right.fromMs);
+
+    const covered = new Float64Array(countSteps(axis));
+    let atMs = sinceMs;
+    for (const { fromMs, toMs } of periods) {
+      const endMs = Math.min(axis.toMs, Math.ceil(toMs / unitMs) * unitMs);
+      atMs = Math.max(atMs, Math.floor(fromMs / unitMs) * unitMs);
+      for (let step = findStep(axis, atMs); atMs < endMs; step++) {
+        const nextMs = Math.min(endMs, startOfStep(axis, step + 1));
+        covered[step] = (covered[step] ?? 0) + nextMs - atMs;
+        atMs = nextMs;
+      }
+    }
+    return covered;
+  }
+
   private combineLines(figure: StepFigure): Float64Array {
     const { kind } = this.axis;
     // Values are stored as whole numbers, such as hundredths. Dividing by this restores the unit.
@@ -110,7 +155,7 @@ export class ChartSteps {
       return values;
     }
 
-    const values = new Float64Array(stepCount(this.axis)).fill(Number.NaN);
+    const values = new Float64Array(countSteps(this.axis)).fill(Number.NaN);
     let counting: readonly SteppedLine[] = [];
     let groups: readonly (readonly { readonly valuesByStep: Float64Array }[])[] = [];
     let step = 0;
@@ -156,7 +201,7 @@ export class ChartSteps {
 
     // Only removed sensors have a value, as when a replacement was later removed too. Use those
     // that were still reporting at this step, or else the one that stopped last.
-    const atMs = this.axis.fromMs + step * this.axis.stepMs;
+    const atMs = startOfStep(this.axis, step);
     const sinceMs = Math.min(atMs, Math.max(...measured.map(({ lastMs }) => lastMs)));
     return measured.filter(({ lastMs }) => lastMs >= sinceMs);
   }
@@ -166,19 +211,15 @@ function areSame(lines: readonly SteppedLine[], others: readonly SteppedLine[]):
   return lines.length === others.length && lines.every((line, index) => line === others[index]);
 }
 
-function stepCount({ fromMs, toMs, stepMs }: Axis): number {
-  return Math.max(0, Math.ceil((toMs - fromMs) / stepMs));
-}
-
 /**
  * Computes one sensor's figures. A step without readings repeats the last value while it is valid.
  */
 function computeFigures(axis: Axis, runs: readonly SensorRun[]): Figures {
-  const { kind, fromMs, stepMs } = axis;
+  const { kind, stepMs } = axis;
   const isOnOffState = kind === "heating" || kind === "cooling";
 
   // Slot 0 collects all readings from before the chart, and the steps start at slot 1.
-  const slotCount = stepCount(axis) + 1;
+  const slotCount = countSteps(axis) + 1;
   const counts = new Float64Array(slotCount);
   const mean = new Float64Array(slotCount);
   const min = new Float64Array(slotCount).fill(Infinity);
@@ -189,14 +230,11 @@ function computeFigures(axis: Axis, runs: readonly SensorRun[]): Figures {
   const untilMs = new Float64Array(slotCount);
 
   for (const run of runs) {
-    const { buckets, shiftMs, failures, excluded } = run;
-    // Sensors only report changes, so a value lasts until it is stale, its device fails, or an
-    // excluded period begins.
-    const validMs = run.lengthMs + freshMs(run.holdMs);
+    const { buckets, shiftMs } = run;
     for (let index = 0; index < buckets.length; index++) {
       const bucket = buckets.get(index);
       const atMs = bucket.atMs + shiftMs;
-      const slot = Math.max(0, Math.floor((atMs - fromMs) / stepMs) + 1);
+      const slot = Math.max(0, findStep(axis, atMs) + 1);
       if (slot >= slotCount) break;
 
       counts[slot] = (counts[slot] ?? 0) + bucket.count;
@@ -205,14 +243,12 @@ function computeFigures(axis: Axis, runs: readonly SensorRun[]): Figures {
       max[slot] = Math.max(max[slot] ?? -Infinity, bucket.max);
       if ((lastMs[slot] ?? -Infinity) > atMs) continue;
 
-      const failureMs = failures.length > 0 ? nextFailureMs(run, bucket.atMs) + shiftMs : Infinity;
-      const excludedMs = excluded.length > 0 ? nextExclusionMs(run, bucket.atMs) : Infinity;
       lastMs[slot] = atMs;
       // The order within a bucket is lost. If a heater was both on and off in it, we don't know its
       // final state, and can't repeat that in the following steps.
       const isUnknown = isOnOffState && bucket.min !== bucket.max && run.lengthMs <= stepMs;
       lastValues[slot] = isUnknown ? Number.NaN : bucket.sum / bucket.count;
-      untilMs[slot] = Math.min(failureMs, excludedMs + shiftMs, atMs + validMs);
+      untilMs[slot] = validUntilMs(run, bucket.atMs);
     }
   }
 
@@ -225,7 +261,7 @@ function computeFigures(axis: Axis, runs: readonly SensorRun[]): Figures {
     }
 
     const isValid =
-      counts[lastFilled] !== 0 && fromMs + (slot - 1) * stepMs < (untilMs[lastFilled] ?? 0);
+      counts[lastFilled] !== 0 && startOfStep(axis, slot - 1) < (untilMs[lastFilled] ?? 0);
     const value = isValid ? (lastValues[lastFilled] ?? 0) : Number.NaN;
     mean[slot] = value;
     min[slot] = value;
@@ -238,6 +274,33 @@ function computeFigures(axis: Axis, runs: readonly SensorRun[]): Figures {
     max: max.subarray(1),
     counts: counts.subarray(1),
   };
+}
+
+/** Returns the unbroken periods in which a run has a valid reading, on this node's clock. */
+function listValidPeriods(run: SensorRun) {
+  const periods: { readonly fromMs: Millis; toMs: Millis }[] = [];
+  for (let index = 0; index < run.buckets.length; index++) {
+    const { atMs } = run.buckets.get(index);
+    const fromMs = atMs + run.shiftMs;
+    // A reading counts even if its device failed in the same moment.
+    const toMs = Math.max(fromMs + 1, validUntilMs(run, atMs));
+
+    const last = periods.at(-1);
+    if (last !== undefined && fromMs <= last.toMs) last.toMs = toMs;
+    else periods.push({ fromMs, toMs });
+  }
+  return periods;
+}
+
+/**
+ * Returns when the value of a bucket stops being valid, on this node's clock. Sensors only report
+ * changes, so a value lasts until it is stale, its device fails, or an excluded period begins.
+ */
+function validUntilMs(run: SensorRun, startMs: Millis): Millis {
+  const staleMs = startMs + run.lengthMs + freshMs(run.holdMs);
+  const failureMs = run.failures.length > 0 ? nextFailureMs(run, startMs) : Infinity;
+  const excludedMs = run.excluded.length > 0 ? nextExclusionMs(run, startMs) : Infinity;
+  return Math.min(staleMs, failureMs, excludedMs) + run.shiftMs;
 }
 
 /**

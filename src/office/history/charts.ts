@@ -28,13 +28,9 @@ import { type PackedSegment, packSegment, type SeriesName } from "./storage/segm
 import type { SegmentStore } from "./storage/segment-store.ts";
 import type { SeriesIndex, SeriesState } from "./storage/series-index.ts";
 import { PLANS, spanStart, TIERS, type Tier } from "./storage/tiers.ts";
+import { startOfStep, type TimeAxis } from "./time-axis.ts";
 
-/** The time axis of a chart, in wall clock times. */
-interface ChartSpan {
-  readonly fromMs: Millis;
-  /** The end of the chart, exclusive. */
-  readonly toMs: Millis;
-  readonly stepMs: Millis;
+interface ChartSpan extends TimeAxis {
   /** The tiers to read, in order of preference. The default is `tiersFor(stepMs)`. */
   readonly tiers?: readonly Tier[] | undefined;
 }
@@ -52,6 +48,13 @@ export interface Subject {
 }
 
 export interface HistoryQuery extends ChartSpan, Subject {}
+
+/** A period for which a tier is stored. `toMs` is exclusive. */
+export interface StoredSpan {
+  readonly tier: Tier;
+  readonly fromMs: Millis;
+  readonly toMs: Millis;
+}
 
 /** How far back to look for the value at the start of a chart, on the first and second attempt. */
 const LOOK_BACK_MS = HOUR_MS;
@@ -101,7 +104,7 @@ export class Charts {
     /** The periods in which a series has no valid readings, in the time of the chart. */
     readonly excluded: (series: SeriesName) => ExcludedSpans,
     /** Provides the values for the steps in which nothing was measured. */
-    private readonly imported?: Pick<Charts, "steps">,
+    private readonly imported?: Pick<Charts, "steps" | "listStored">,
   ) {}
 
   /** Returns a point for each step that has a value. */
@@ -113,7 +116,7 @@ export class Charts {
     const points: ChartPoint[] = [];
     steps.values("mean").forEach((mean, step) => {
       if (Number.isNaN(mean)) return;
-      const atMs = query.fromMs + step * query.stepMs;
+      const atMs = startOfStep(query, step);
       points.push({ atMs, mean, min: lowest[step] ?? mean, max: highest[step] ?? mean });
     });
     return points;
@@ -189,6 +192,28 @@ export class Charts {
         return { atMs, stepMs, points: lines.map((line) => line.get(atMs)) };
       });
     }
+  }
+
+  /** Lists the periods in which a subject has measured or imported readings, sorted by start. */
+  listStored(query: HistoryQuery): readonly StoredSpan[] {
+    const measured = this.seriesOf(query).flatMap((state) =>
+      this.clocks
+        .windows(state.name.origin, 0, 0)
+        .flatMap(({ shiftMs }) => this.listSegmentSpans(state, shiftMs)),
+    );
+    const imported = this.imported?.listStored(query) ?? [];
+    return [...measured, ...imported].sort((left, right) => left.fromMs - right.fromMs);
+  }
+
+  /** Lists the spans of a series' segments on this Pi's clock, widened to full minutes. */
+  private listSegmentSpans(state: SeriesState, shiftMs: Millis): readonly StoredSpan[] {
+    return TIERS.flatMap((tier) =>
+      this.segments.listStarts(state, tier).map((startMs) => ({
+        tier,
+        fromMs: startMs + Math.floor(shiftMs / MINUTE_MS) * MINUTE_MS,
+        toMs: startMs + Math.ceil(shiftMs / MINUTE_MS) * MINUTE_MS + PLANS[tier].spanMs,
+      })),
+    );
   }
 
   seriesOf(subject: Subject): readonly SeriesState[] {

@@ -1,14 +1,16 @@
-// Formats times and values for CSV downloads, in the office's time zone and temperature unit.
+// The rules that the CSV files of the history and of reports share.
 
-import { type Degrees, fromCelsius } from "#base/language/degrees";
-import { type Kind, unitOf } from "#base/readings/kind";
+import type { Degrees } from "#base/language/degrees";
+import { refusal } from "#base/problems/refusals";
 import { MINUTE_MS, type Millis } from "#base/time/time";
 import { localDate } from "#base/time/week";
 import type { Caller } from "#feature/caller";
 import type { FeatureContext } from "#feature/feature";
-import { instant } from "#feature/fields";
+import { Refused } from "#feature/operation";
 import { settingsFeature } from "../settings/feature.ts";
 import { officeWeek } from "../settings/week.ts";
+import type { Span } from "./charts.ts";
+import type { History } from "./history.ts";
 
 export interface CsvFormat {
   readonly zone: string;
@@ -32,20 +34,23 @@ export function csvFormat({ replica, use }: FeatureContext, requestedDegrees?: D
  * in autumn unambiguous.
  */
 export function csvTime(wallMs: Millis, { zone }: CsvFormat): string {
-  const localMs = localDate(zone, wallMs).getTime();
-  const offsetMinutes = Math.round((localMs - wallMs) / MINUTE_MS);
-  if (offsetMinutes === 0) return instant(wallMs);
+  const local = localDate(zone, wallMs);
+  const dateAndTime = local.toISOString().slice(0, 19);
+  const offsetMinutes = Math.round((local.getTime() - wallMs) / MINUTE_MS);
+  if (offsetMinutes === 0) return `${dateAndTime}Z`;
 
-  // Format the offset as a time, and take "05:30" from "1970-01-01T05:30:00Z".
-  const hoursAndMinutes = instant(Math.abs(offsetMinutes) * MINUTE_MS).slice(11, 16);
-  return instant(localMs).replace("Z", `${offsetMinutes < 0 ? "-" : "+"}${hoursAndMinutes}`);
+  const hours = String(Math.floor(Math.abs(offsetMinutes) / 60)).padStart(2, "0");
+  const minutes = String(Math.abs(offsetMinutes) % 60).padStart(2, "0");
+  return `${dateAndTime}${offsetMinutes < 0 ? "-" : "+"}${hours}:${minutes}`;
 }
 
-export function csvUnit(kind: Kind, { degrees }: CsvFormat): string {
-  return unitOf(kind) === "degC" ? `deg${degrees}` : unitOf(kind);
-}
+/**
+ * Throws `Refused` with 503 while this Pi is fetching readings of a period, because a saved file has
+ * no way to say that it is incomplete.
+ */
+export function refuseWhileFetching(history: History, span: Span): void {
+  if (!history.isFetching(span)) return;
 
-/** Converts a value from the unit of its kind to `csvUnit`. It is not rounded. */
-export function csvValue(kind: Kind, value: number, { degrees }: CsvFormat): number {
-  return unitOf(kind) === "degC" ? fromCelsius(value, degrees) : value;
+  const percent = Math.floor(100 * (history.progress() ?? 0));
+  throw new Refused(503, refusal("history-fetching", { percent }));
 }

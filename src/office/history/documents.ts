@@ -29,9 +29,12 @@ export function pointDocument({
 }
 
 /** Returns a response that downloads a CSV file. Pass `name` without the extension. */
-export function csvFile(name: string, text: string): Encoded {
+export function csvFile(name: string, text: string, http: Encoded["http"] = {}): Encoded {
   const file = name.replace(/[^\w.-]/g, "_");
-  const headers = { "Content-Disposition": `attachment; filename="${file}.csv"` };
+  const headers = { ...http.headers, "Content-Disposition": `attachment; filename="${file}.csv"` };
   // Excel needs the byte order mark to read UTF-8.
-  return new Encoded("text/csv; charset=utf-8; header=present", `\uFEFF${text}`, { headers });
+  return new Encoded("text/csv; charset=utf-8; header=present", `\uFEFF${text}`, {
+    ...http,
+    headers,
+  });
 }

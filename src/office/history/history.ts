@@ -27,6 +27,7 @@ import { nodeName } from "../nodes/node-views.ts";
 import type { RoomRules } from "../rooms/combining-rules.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { settingsFeature } from "../settings/feature.ts";
+import type { HistoryRow } from "./chart-steps.ts";
 import type { ChartPoint, HistoryQuery, PastStep, Span, Subject } from "./charts.ts";
 import { Charts } from "./charts.ts";
 import { HistoryDays } from "./days.ts";
@@ -38,6 +39,7 @@ import { excludedSpans } from "./exclusions/excluded-spans.ts";
 import { Imports } from "./imports/imports.ts";
 import { OriginClocks } from "./origin-clocks.ts";
 import { CHECK_MS, FLUSH_MS, Recorder } from "./recorder.ts";
+import { drawChart, readRows } from "./rows.ts";
 import type { HistorySpaceDocument, SegmentDocument } from "./schemas.ts";
 import { Slices } from "./slices.ts";
 import type { HistoryFile } from "./storage/file-port.ts";
@@ -242,7 +244,7 @@ export class History implements Service {
 
     // Draw charts one at a time. A question can request dozens at once, and advancing all of them
     // in each turn of the event loop would delay the control of actuators.
-    const points = this.lastChart.then(() => this.charts.draw(query));
+    const points = this.lastChart.then(() => drawChart(this.charts, query));
     this.lastChart = points.then(
       () => {},
       () => {},
@@ -250,11 +252,11 @@ export class History implements Service {
     return { ...query, points: await points, complete };
   }
 
-  /** Returns the sorted keys of all rooms with a history of this kind, including former rooms. */
-  roomsWith(kind: Kind): readonly string[] {
+  /** Returns the sorted keys of all rooms in which a subject has a history, even former rooms. */
+  roomsWith(subject: Subject): readonly string[] {
     this.recorder.load();
-    const measured = this.charts.seriesOf({ kind }).map(({ name }) => name);
-    const series = [...measured, ...this.imports.charts.listSeries({ kind })];
+    const measured = this.charts.seriesOf(subject).map(({ name }) => name);
+    const series = [...measured, ...this.imports.charts.listSeries(subject)];
     return [...new Set(series.map(({ room }) => room))].sort();
   }
 
@@ -272,7 +274,7 @@ export class History implements Service {
     for (const room of rooms) {
       await pause(this.context.timers, 0);
       if (this.isStopped) throw new Refused(503, refusal("pi-stopping"));
-      const points = await this.charts.draw({ ...query, room });
+      const points = await drawChart(this.charts, { ...query, room });
       if (points.length > 0) onRoom(room, points);
     }
     return isComplete;
@@ -287,6 +289,24 @@ export class History implements Service {
     this.recorder.load();
     for (const subject of subjects) await this.fetchOpenHours({ ...subject, toMs });
     yield* this.charts.finest(subjects, [fromMs, toMs]);
+  }
+
+  /**
+   * Yields a period of any length in parts, as described at `readRows`. Throws if this Pi stops or
+   * loses its file in the meantime, because the remaining parts would be empty.
+   */
+  async *rows(query: HistoryQuery): AsyncGenerator<readonly HistoryRow[]> {
+    const checkRunning = () => {
+      if (this.isStopped) throw new Refused(503, refusal("pi-stopping"));
+    };
+
+    checkRunning();
+    const { movedAside } = this.file.state();
+    for await (const rows of readRows(this.charts, query)) {
+      yield rows;
+      checkRunning();
+      if (this.file.state().movedAside !== movedAside) throw new Error("the history is damaged");
+    }
   }
 
   /** Lists the segments that this Pi stores for a room and kind, without their readings. */

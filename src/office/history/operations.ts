@@ -1,6 +1,5 @@
 // The API operations that return the history as JSON or CSV, and that describe how it is stored.
 
-import { stringify } from "csv-stringify/sync";
 import * as v from "valibot";
 import { itemGone } from "#base/problems/refusals";
 import { isRoomKind } from "#base/readings/kind";
@@ -19,19 +18,21 @@ import {
   textParameter,
 } from "#feature/fields";
 import type { Operation } from "#feature/operation";
-import { type Encoded, operation, Refused } from "#feature/operation";
+import { operation, Refused } from "#feature/operation";
 import { PLACE_ANSWERS, placeParameters, selectRooms } from "#feature/place-filter";
 import { officeDevices } from "../devices/devices.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { labelOf } from "../rooms/identity/namesakes.ts";
 import { knownRoom, presentOrFormerRoom } from "../rooms/room-of-request.ts";
 import { parseSpan } from "../settings/period.ts";
+import { officeWeek } from "../settings/week.ts";
 import { limitsIn } from "../thermostats/comfort.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
-import { allRoomsCsv, allRoomsJson } from "./all-rooms.ts";
-import type { HistoryQuery } from "./charts.ts";
-import { type CsvFormat, csvFormat, csvTime, csvUnit, csvValue, wantsCsv } from "./csv-format.ts";
-import { axisDocument, csvFile, pointDocument } from "./documents.ts";
+import { allRoomsJson } from "./all-rooms.ts";
+import type { HistoryQuery, Subject } from "./charts.ts";
+import { exportCsv } from "./csv-export.ts";
+import { csvFormat, wantsCsv } from "./csv-format.ts";
+import { axisDocument, pointDocument } from "./documents.ts";
 import type { History, HistoryView } from "./history.ts";
 import type { HistoryDocument } from "./schemas.ts";
 import {
@@ -40,6 +41,7 @@ import {
   officeHistorySchema,
   segmentSchema,
 } from "./schemas.ts";
+import { roundDownToStep } from "./time-axis.ts";
 
 /** How far back a chart goes by default. */
 export const DEFAULT_SPAN_MS = DAY_MS;
@@ -78,10 +80,19 @@ const chartQuery = v.strictObject({
   ...chartPeriodFields,
   step: optionalField(
     textParameter("5m", `^${SPAN_PATTERN}$`),
-    "The interval between points, as a number of seconds or as a duration such as 30s, 5min or 1h.",
+    "The interval between points, as a number of seconds or as a duration such as 30s, 5min or 1h. " +
+      "Steps of whole days begin at midnight in the office's time zone. By default, JSON has up " +
+      "to 300 points, and CSV has a row for each minute, or for each hour where only hours are stored.",
   ),
   temperature_unit: temperatureUnitParameter,
 });
+
+type ChartParameters = v.InferOutput<typeof chartQuery>;
+
+const CSV_ANSWERS = {
+  503: "The CSV file would be incomplete, because this Pi is still fetching readings.",
+  505: "A CSV file was requested with HTTP/1.0, which can't show whether a download is complete.",
+};
 
 export const historyOperations: readonly Operation<History>[] = [
   operation({
@@ -91,9 +102,10 @@ export const historyOperations: readonly Operation<History>[] = [
     query: chartQuery,
     returns: historySchema,
     offersCsv: true,
-    answers: { 404: "The room or device doesn't exist." },
+    answers: { 404: "The room or device doesn't exist.", ...CSV_ANSWERS },
     run: async ({ query, caller, context }, history) => {
-      const historyQuery = parseChartQuery(query, context);
+      const parse = wantsCsv(caller) ? parseExportQuery : parseChartQuery;
+      const parsed = parse(query, context);
       if (query.room === undefined && query.device === undefined) {
         throw new Refused(
           400,
@@ -101,27 +113,15 @@ export const historyOperations: readonly Operation<History>[] = [
         );
       }
 
-      const rooms = context.use(roomsFeature);
       // A room without sensors may still have a history, and so may a removed device.
-      const room = query.room && presentOrFormerRoom(query.room, rooms);
-      const view = await history.chart({ ...historyQuery, room });
-      // Only report an unknown room or device if it has no history either.
-      if (view.points.length === 0) {
-        const { device = "" } = query;
-        // `knownRoom` throws if the room doesn't exist.
-        if (room !== undefined) knownRoom(room, rooms);
-        else if (!officeDevices(context.replica).has(device)) {
-          throw new Refused(
-            404,
-            itemGone(
-              `There is no device with the ID "${device}". Use an ID from the list of devices.`,
-            ),
-          );
-        }
-      }
+      const room = query.room && presentOrFormerRoom(query.room, context.use(roomsFeature));
+      const historyQuery = { ...parsed, room };
+      const rooms = history.roomsWith(historyQuery);
+      if (rooms.length === 0) checkExists(historyQuery, context);
 
-      if (!wantsCsv(caller)) return historyDocument(view);
-      return formatCsv(view, csvFormat(context, query.temperature_unit));
+      if (!wantsCsv(caller)) return historyDocument(await history.chart(historyQuery));
+      const format = csvFormat(context, query.temperature_unit);
+      return exportCsv(history, historyQuery, nameRooms(rooms, context), format);
     },
   }),
   operation({
@@ -134,26 +134,20 @@ export const historyOperations: readonly Operation<History>[] = [
     }),
     returns: officeHistorySchema,
     offersCsv: true,
-    answers: {
-      ...PLACE_ANSWERS,
-      503: "The CSV file would be incomplete, because this Pi is still fetching readings.",
-    },
+    answers: { ...PLACE_ANSWERS, ...CSV_ANSWERS },
     run: ({ query, caller, context }, history) => {
       const selected = selectRooms(query, context);
-      const rooms = context.use(roomsFeature).known();
-      const currentNames = new Map(rooms.map((known) => [known.room, labelOf(known)]));
-      const names = new Map(
-        history
-          .roomsWith(query.kind)
-          .filter((key) => selected === undefined || selected.has(key))
-          .map((key) => [key, currentNames.get(key) ?? nameOfRoomKey(key)]),
-      );
+      const rooms = history
+        .roomsWith({ kind: query.kind })
+        .filter((key) => selected === undefined || selected.has(key));
+      const names = nameRooms(rooms, context);
 
-      const officeQuery = parseChartQuery(query, context, names.size);
       if (wantsCsv(caller)) {
-        return allRoomsCsv(history, officeQuery, names, csvFormat(context, query.temperature_unit));
+        const format = csvFormat(context, query.temperature_unit);
+        return exportCsv(history, parseExportQuery(query, context), names, format);
       }
 
+      const officeQuery = parseChartQuery(query, context, names.size);
       const thermostats = context.use(thermostatsFeature);
       return allRoomsJson(history, officeQuery, names, (room) => limitsIn(thermostats, room));
     },
@@ -176,13 +170,33 @@ export const historyOperations: readonly Operation<History>[] = [
   }),
 ];
 
-/** Validates the request's parameters, and chooses the period and step. Throws `Refused`. */
-function parseChartQuery(
-  query: v.InferOutput<typeof chartQuery>,
-  context: FeatureContext,
-  roomCount = 1,
-): HistoryQuery {
-  const { room, device, channel, kind, step } = query;
+/** Throws `Refused` with 404 unless the office has the subject's room or device. */
+function checkExists({ room, device = "" }: Subject, context: FeatureContext): void {
+  if (room !== undefined) knownRoom(room, context.use(roomsFeature));
+  else if (!officeDevices(context.replica).has(device)) {
+    const why = `There is no device with the ID "${device}". Use an ID from the list of devices.`;
+    throw new Refused(404, itemGone(why));
+  }
+}
+
+/** Returns the name of each present or former room, by its key. */
+function nameRooms(keys: readonly string[], context: FeatureContext): ReadonlyMap<string, string> {
+  const rooms = context.use(roomsFeature).known();
+  const currentNames = new Map(rooms.map((known) => [known.room, labelOf(known)]));
+  return new Map(keys.map((key) => [key, currentNames.get(key) ?? nameOfRoomKey(key)]));
+}
+
+/** Returns the query for a CSV file, which may have any number of steps. Throws `Refused`. */
+function parseExportQuery(query: ChartParameters, context: FeatureContext): HistoryQuery {
+  const parsed = parseSubjectAndSpan(query, context);
+  // The latest reading is valid for a while yet, but the future has no rows.
+  const toMs = Math.min(parsed.toMs, Math.ceil(context.clock.wallMs()));
+  return withStep({ ...parsed, toMs }, parseStepMs(query.step) ?? MINUTE_MS, context);
+}
+
+/** Throws `Refused` if the parameters don't fit together, or if the period is invalid. */
+function parseSubjectAndSpan(query: ChartParameters, context: FeatureContext) {
+  const { room, device, channel, kind } = query;
   const hasRoomAndDevice = device !== undefined && room !== undefined;
   const hasChannelWithoutDevice = device === undefined && channel !== undefined;
   if (hasRoomAndDevice || hasChannelWithoutDevice) {
@@ -199,35 +213,54 @@ function parseChartQuery(
     );
   }
 
-  const { fromMs, toMs } = parseSpan(query, context, DEFAULT_SPAN_MS);
-  const spanMs = toMs - fromMs;
+  return { device, channel, kind, ...parseSpan(query, context, DEFAULT_SPAN_MS) };
+}
+
+/** Returns the query for a chart, whose number of steps is limited. Throws `Refused`. */
+function parseChartQuery(
+  query: ChartParameters,
+  context: FeatureContext,
+  roomCount = 1,
+): HistoryQuery {
+  const parsed = parseSubjectAndSpan(query, context);
+  const spanMs = parsed.toMs - parsed.fromMs;
   const stepsMax = Math.min(POINTS_MAX, Math.ceil(OFFICE_POINTS_MAX / roomCount));
-  const stepMs =
-    step === undefined ? chooseStep(spanMs, Math.min(POINTS_WANTED, stepsMax)) : parseStepMs(step);
-  if (stepMs === undefined) {
-    throw new Refused(
-      400,
-      "The step must be a whole number of seconds, or a duration such as 30s, 5m or 1h.",
-    );
-  }
+  const stepMs = parseStepMs(query.step) ?? chooseStep(spanMs, Math.min(POINTS_WANTED, stepsMax));
 
   if (spanMs / stepMs > stepsMax) {
     const limit = `more than ${stepsMax} steps${roomCount > 1 ? ` for ${roomCount} rooms` : ""}`;
     const suggestedStep = formatStep(chooseStep(spanMs, stepsMax));
     throw new Refused(
       400,
-      `This period has ${limit}. Use a step of ${suggestedStep}, or choose a shorter period.`,
+      `This period has ${limit}. Use a step of ${suggestedStep}, choose a shorter period, or export it as CSV.`,
     );
   }
 
-  // Steps begin at the same times on all nodes, so that their charts can be compared.
-  return { device, channel, kind, fromMs: Math.floor(fromMs / stepMs) * stepMs, toMs, stepMs };
+  return withStep(parsed, stepMs, context);
 }
 
-/** Parses a duration or a number of seconds. Returns undefined if invalid or under a second. */
-function parseStepMs(text: string): Millis | undefined {
-  const spanMs = parseDuration(/\d$/.test(text) ? `${text}s` : text) ?? 0;
-  return spanMs >= SECOND_MS ? spanMs : undefined;
+/** Adds a step to a query, and moves the start of its period back to the start of a step. */
+function withStep(
+  query: Omit<HistoryQuery, "stepMs">,
+  stepMs: Millis,
+  { replica }: FeatureContext,
+): HistoryQuery {
+  const zone = stepMs % DAY_MS === 0 ? officeWeek(replica).zone : undefined;
+  const fromMs = roundDownToStep({ stepMs, zone }, Math.max(0, query.fromMs));
+  return { ...query, fromMs, stepMs, zone };
+}
+
+/** Parses a duration or a number of seconds, if one was sent. Throws `Refused` below a second. */
+function parseStepMs(text: string | undefined): Millis | undefined {
+  if (text === undefined) return undefined;
+
+  const stepMs = parseDuration(/\d$/.test(text) ? `${text}s` : text) ?? 0;
+  if (stepMs >= SECOND_MS) return stepMs;
+
+  throw new Refused(
+    400,
+    "The step must be a whole number of seconds, or a duration such as 30s, 5m or 1h.",
+  );
 }
 
 /** Returns the shortest round step that divides a span into at most `count` steps. */
@@ -247,17 +280,4 @@ function formatStep(stepMs: Millis): string {
 function historyDocument(view: HistoryView): HistoryDocument {
   const { room, device, points } = view;
   return { room, device, ...axisDocument(view), points: points.map(pointDocument) };
-}
-
-/** Formats a chart as a CSV file (RFC 4180), with the unit in the column headings. */
-function formatCsv({ room, device, kind, points }: HistoryView, format: CsvFormat): Encoded {
-  const unit = csvUnit(kind, format);
-  const heading = ["time", ...["mean", "min", "max"].map((name) => `${name} (${unit})`)];
-  const rows = points.map(({ atMs, mean, min, max }) => [
-    csvTime(atMs, format),
-    ...[mean, min, max].map((value) => +csvValue(kind, value, format).toFixed(4)),
-  ]);
-
-  const text = stringify([heading, ...rows], { record_delimiter: "windows" });
-  return csvFile(`${room ?? device}-${kind}`, text);
 }

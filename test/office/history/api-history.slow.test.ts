@@ -18,12 +18,11 @@ async function kitchenChart(wanted: HistoryQuery) {
   return { ...wanted, points };
 }
 
-test("history is available as JSON and CSV, and invalid requests are refused", async (context) => {
+test("history is available as JSON, and invalid requests are refused", async (context) => {
   const { port, pi } = await serve(context);
   const chart = context.mock.method(pi.use(historyFeature), "chart", kitchenChart);
   const lastQuery = () => chart.mock.calls.at(-1)?.arguments[0];
-  const get = async (query: string, headers = {}) =>
-    await ask(port, `/v1/history?${query}`, { headers });
+  const get = (query: string) => ask(port, `/v1/history?${query}`);
   const kitchen = "room=kitchen&kind=temperature";
   const span = "from=2026-11-21T08:00:00Z&to=2026-11-21T10:00:00%2B00:00";
 
@@ -41,14 +40,6 @@ test("history is available as JSON and CSV, and invalid requests are refused", a
       ["2026-11-21T09:30:00.000Z", 22, 22, 22],
     ],
   });
-
-  const csv = await get(`${kitchen}&${span}`, { accept: "text/csv" });
-  assert.match(String(csv.headers["content-type"]), /^text\/csv/);
-  assert.equal(
-    csv.text,
-    "\uFEFFtime,mean (degC),min (degC),max (degC)\r\n" +
-      "2026-11-21T08:30:00.000Z,20.1235,19.5,21\r\n2026-11-21T09:30:00.000Z,22,22,22\r\n",
-  );
 
   // The default range is a day. Its start is aligned to a multiple of the step.
   await get(kitchen);

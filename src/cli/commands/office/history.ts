@@ -38,13 +38,10 @@ export const commands = {
       .option("--device", "show the history of a device instead of a room")
       .option(
         "--step <duration>",
-        "the time between data points (default: chosen to fit the chart)",
+        "the time between data points (default: chosen to fit the chart, or a minute with --csv)",
         parseSeconds,
       )
-      .option(
-        "--csv",
-        "print the readings as CSV (omit the room to get a file that can be imported)",
-      )
+      .option("--csv", "export the readings as CSV, for a period of any length")
       .action(run(history));
     addImportCommands(command, run);
   },
@@ -95,8 +92,7 @@ async function history(
     `${route}?${new URLSearchParams([...query, ...kindAndStep])}`,
     options,
   );
-  // `trimStart` removes the byte order mark, which is only needed in a downloaded file.
-  if (options.csv) return cli.printData((await cli.api.csv(path)).trimStart());
+  if (options.csv) return cli.printCsv(path);
   if (cli.json) return cli.printJson(await cli.api.raw(path));
   if (room === undefined) return printRooms(await cli.api.get(path, officeHistorySchema), cli);
 

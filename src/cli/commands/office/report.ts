@@ -58,8 +58,7 @@ async function report(cli: Cli, period: string, { csv, ...filters }: Filters & {
     document = await fetchReport();
   }
 
-  // `trimStart` removes the byte order mark, which is only needed in a downloaded file.
-  if (csv) cli.printData((await cli.api.csv(path)).trimStart());
+  if (csv) await cli.printCsv(path);
   else if (cli.json) cli.printJson(document);
   else cli.stdout(await reportText(document, cli));
 

@@ -7,11 +7,19 @@
 
 import { freshMs } from "#base/readings/validity";
 import { pause } from "#base/time/deadline";
-import { DAY_MS, HOUR_MS, type Millis } from "#base/time/time";
+import { DAY_MS, type Millis } from "#base/time/time";
 import type { NodeContext } from "#mesh/node-context";
 import type { RoomRule } from "../../rooms/room-rule.ts";
 import { ChartSteps, type SensorLine } from "../chart-steps.ts";
-import { type HistoryQuery, isOfSubject, overlaps, type Span, type Subject } from "../charts.ts";
+import {
+  type HistoryQuery,
+  isOfSubject,
+  overlaps,
+  type Span,
+  type StoredSpan,
+  type Subject,
+  tiersFor,
+} from "../charts.ts";
 import { type ExcludedSpans, excludedSpans } from "../exclusions/excluded-spans.ts";
 import { HOLD_MS_MAX } from "../readings.ts";
 import type { ImportedSeries } from "../storage/file-port.ts";
@@ -52,6 +60,16 @@ export class ImportedCharts {
     const [fromMs, toMs] = this.findDays(series, span);
     const blocks = fromMs < toMs ? this.store.read(series, { tier: "hour", fromMs, toMs }) : [];
     return blocks.map(({ number }) => `${series.importId} ${number}`);
+  }
+
+  /** Lists the days whose readings a chart may need. An import keeps its minutes at any age. */
+  listStored(query: HistoryQuery): readonly StoredSpan[] {
+    return this.listSeries(query).flatMap((series) => {
+      const [fromMs, toMs] = this.findDays(series, [query.fromMs, query.toMs]);
+      return this.store
+        .read(series, { tier: "hour", fromMs, toMs })
+        .map(({ dayMs }): StoredSpan => ({ tier: "minute", fromMs: dayMs, toMs: dayMs + DAY_MS }));
+    });
   }
 
   /**
@@ -100,7 +118,8 @@ export class ImportedCharts {
     const excluded = this.excluded(series);
     const hasExclusion = overlaps(excluded, [fromMs, toMs + DAY_MS]);
     // Minutes let us cut out an exclusion more precisely than hours do.
-    const tier = query.stepMs >= HOUR_MS && !hasExclusion ? "hour" : "minute";
+    const [preferred] = query.tiers ?? tiersFor(query.stepMs);
+    const tier = preferred === "hour" && !hasExclusion ? "hour" : "minute";
     const lengthMs = PLANS[tier].bucketMs;
 
     for (const { body } of this.store.read(series, { tier, fromMs, toMs })) {

@@ -82,6 +82,7 @@ export interface ImportedBlock {
 /** One tier of a block. The blocks of an import are numbered from 0, without gaps. */
 export interface StoredBlock {
   readonly number: number;
+  readonly dayMs: Millis;
   readonly body: Uint8Array;
 }
 

@@ -49,7 +49,8 @@ export function prepareImportRows(db: Database) {
   // `named` gives each column an explicit alias, so that a damaged schema can't change the names in
   // the result.
   const select = (tier: BlockRange["tier"]) =>
-    `SELECT ${named("number")}, ${tier} AS body, ${tier}_sum AS sum FROM imported_blocks`;
+    `SELECT ${named("number")}, day_ms AS dayMs, ${tier} AS body, ${tier}_sum AS sum
+     FROM imported_blocks`;
   const ofDays = "WHERE series = @series AND day_ms >= @fromMs AND day_ms < @toMs ORDER BY day_ms";
   const inRange = {
     minute: sql<[BlockRange], CheckedBlock>(`${select("minute")} ${ofDays}`),

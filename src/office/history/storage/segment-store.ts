@@ -95,11 +95,17 @@ export class SegmentStore {
   }
 
   /** Returns the start of the oldest raw or minute segment, or Infinity if there is none. */
-  fineMs({ number: series }: SeriesState): Millis {
+  fineMs(state: SeriesState): Millis {
+    const starts = [...this.listStarts(state, "minute"), ...this.listStarts(state, "raw")];
     // Times before `CLOCK_SET_S` (2025) come from a clock that hadn't been set yet.
-    const range = { series, fromMs: CLOCK_SET_S * SECOND_MS, toMs: Number.MAX_SAFE_INTEGER };
-    const firstMs = (tier: Tier) => this.file.heads({ ...range, tier })[0]?.startMs ?? Infinity;
-    return Math.min(firstMs("minute"), firstMs("raw"));
+    return Math.min(...starts.filter((startMs) => startMs >= CLOCK_SET_S * SECOND_MS));
+  }
+
+  /** Returns the start of each span of a tier that has readings, including the open hours. */
+  listStarts({ number: series, open }: SeriesState, tier: Tier): readonly Millis[] {
+    const heads = this.file.heads({ series, tier, fromMs: 0, toMs: Number.MAX_SAFE_INTEGER });
+    const starts = heads.map(({ startMs }) => startMs);
+    return tier === "raw" ? [...starts, ...open.keys()] : starts;
   }
 
   /** Returns the same segments as `range`, with packed buckets. */
