@@ -1,10 +1,9 @@
-// Gives reports access to the history in whole UTC days. It fetches a day's readings from other
-// Pis, and stores the summary that a report computes for the day. A day is identified by its start
-// time.
+// Gives reports access to the history in whole UTC days, and stores the summary that a report
+// computes for each day. A day is identified by its start time.
 //
 // A "tier" is a resolution in which readings are stored: raw, by the minute, or by the hour. A Pi
 // "publishes" a finished period of its readings by announcing its hash, so that other Pis can fetch
-// it. An "open" hour isn't finished yet.
+// it.
 
 import { equalBytes, fromUtf8, utf8 } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
@@ -33,7 +32,6 @@ export class HistoryDays {
     private readonly file: HistoryFile,
     private readonly recorder: Recorder,
     private readonly catchUp: CatchUp,
-    /** Only reads the history that is stored on this node, so call `fetchDay` first. */
     readonly charts: Charts,
   ) {}
 
@@ -48,9 +46,10 @@ export class HistoryDays {
   /** Returns the quality in which each Pi has published a day, including removed Pis. */
   published(dayMs: Millis): ReadonlyMap<NodeId, number> {
     const { replica } = this.context;
+    const { inventory } = this.catchUp;
     const pis = [...[...replica.origins()].map(({ origin }) => origin), ...replica.retiredNodes()];
     const qualityOf = (pi: NodeId) =>
-      QUALITIES.findLastIndex((tier) => this.hasPublishedTier(pi, tier, dayMs)) + 1;
+      QUALITIES.findLastIndex((tier) => inventory.isPublished(pi, tier, dayMs, dayMs + DAY_MS)) + 1;
     return new Map(pis.map((pi) => [pi, qualityOf(pi)]));
   }
 
@@ -59,20 +58,10 @@ export class HistoryDays {
     return this.recorder.space.isDeleted({ tier: "hour", startMs: dayMs }, DAY_MS);
   }
 
-  /** Whether a Pi has published the minutes of a day, which means that the day is complete. */
-  hasPublished(pi: NodeId, dayMs: Millis): boolean {
-    return this.hasPublishedTier(pi, "minute", dayMs);
-  }
-
   /** Returns the quality in which this node has a Pi's day. */
-  async fetchDay(pi: NodeId, dayMs: Millis): Promise<number> {
+  storedQuality(pi: NodeId, dayMs: Millis): number {
     const isStored = (tier: Tier) => this.catchUp.hasRange(pi, tier, dayMs, dayMs + DAY_MS);
     return QUALITIES.findLastIndex(isStored) + 1;
-  }
-
-  /** Fetches what this Pi missed of the hours that are still open, up to a time limit. */
-  fetchOpenHours(): Promise<void> {
-    return this.catchUp.openHours.fillBefore(this.context.clock.wallMs());
   }
 
   /** Returns the saved summary of a day, or undefined if it is missing or damaged. */
@@ -91,9 +80,5 @@ export class HistoryDays {
   save(startMs: Millis, text: string): void {
     const body = utf8(text);
     this.file.commit({ day: { startMs, hash: this.context.hash(body), body } });
-  }
-
-  private hasPublishedTier(pi: NodeId, tier: Tier, dayMs: Millis): boolean {
-    return this.catchUp.inventory.isPublished(pi, tier, dayMs, dayMs + DAY_MS);
   }
 }

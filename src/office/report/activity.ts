@@ -6,29 +6,19 @@
 // is a series of minutes with the same flags, and `terms` are the settings as they were in the
 // past.
 
-import type { Kind } from "#base/readings/kind";
 import { DAY_MS, MINUTE_MS, type Millis } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
 import { instant } from "#feature/fields";
 import type { Span } from "../history/charts.ts";
 import { historyFeature } from "../history/feature.ts";
 import type { DayCache } from "./day-cache.ts";
-import {
-  BEFORE_MS,
-  type DaySources,
-  KNOWN,
-  type RoomDay,
-  roomActivity,
-  termsOfDay,
-  WAS,
-} from "./room-day.ts";
+import { type DaySources, KNOWN, type RoomDay, roomActivity, termsOfDay, WAS } from "./room-day.ts";
 import type { ActivityDocument } from "./schemas.ts";
 import { OFFICE, type Terms } from "./setting-history.ts";
 import { ACTIVITY_DAYS_MAX } from "./shared/period.ts";
 
 /** Per-minute readings are kept this long by default. Older days come from daily summaries. */
 const MINUTES_KEPT_MS = 30 * DAY_MS;
-const READ_KINDS: readonly Kind[] = ["setpoint", "heating", "cooling", "motion", "count"];
 
 /** A value, and the period in which it applied. The end is exclusive. */
 type Stretch<T> = [fromMs: Millis, toMs: Millis, value: T];
@@ -106,11 +96,7 @@ async function readMinutes({ context, terms, cache }: Sources, room: string, [fr
   const series = [...days.series(), ...imports.charts.listSeries()].filter(
     (name) => name.room === room,
   );
-  const recorded = READ_KINDS.filter((kind) => series.some((name) => name.kind === kind));
-  // Fetch any readings that this Pi lacks from the other Pis. Start `BEFORE_MS` earlier, because
-  // people who arrived then may still be in the room.
-  const axis = { fromMs: fromMs - BEFORE_MS, toMs, stepMs: MINUTE_MS };
-  await Promise.all(recorded.map((kind) => history.fetchOpenHours({ ...axis, room, kind })));
+  await history.fetchOpenHours({ toMs });
 
   const flags: Stretch<number>[] = [];
   const targets: Stretch<number>[] = [];

@@ -40,6 +40,8 @@ import { type DaySource, OFFICE, type TermSpan, type Terms } from "./setting-his
 import { temperaturePartSchema } from "./temperatures.ts";
 
 const count = (max: number) => v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(max));
+/** Copying a year of summaries must leave the neighbours time for other requests. */
+const COPY_PAUSE_MS = 250;
 const DAY_MINUTES = 1_440;
 const QUALITY_MAX = 3;
 const FLAGS_MAX = 0xffff;
@@ -76,6 +78,8 @@ const savedDay = v.pipe(
     filled: v.optional(v.array(v.tuple([v.string(), filledRoom])), []),
     /** False while the day is based on hourly means, and another Pi may still have a better one. */
     isSettled: v.boolean(),
+    /** True if the history was still arriving. Such a summary is discarded once it has arrived. */
+    isProvisional: v.optional(v.boolean(), false),
   }),
 );
 type SavedDay = v.InferOutput<typeof savedDay>;
@@ -93,7 +97,7 @@ export interface JudgedDay extends RoomDay {
 
 export class DayCache {
   isStopped = false;
-  /** The end of the queue. Days are read one at a time, as the history keeps one fetched day. */
+  /** The end of the queue. Days are read one at a time, so that none is computed twice. */
   private lastRead: Promise<unknown> = Promise.resolve();
 
   constructor(
@@ -117,14 +121,16 @@ export class DayCache {
     onProgress: (share: number) => void,
   ): Promise<ReadonlyMap<string, JudgedDay>> {
     const [dayMs, untilMs] = span;
-    const { days } = this.context.use(historyFeature);
+    const history = this.context.use(historyFeature);
+    const { days } = history;
     let saved = parseSavedDay(days.saved(dayMs), untilMs);
+    if (saved === undefined) await history.fetchOpenHours({ toMs: untilMs });
+    const isFetching = history.isFetching([dayMs - BEFORE_MS, untilMs]);
+    if (saved?.isProvisional && !isFetching) saved = undefined;
+
+    // Find the Pis whose history is now better than the one that the saved day is based on.
     let qualities = new Map(saved?.qualities) as Map<NodeId, number>;
     const offeredQualities = days.published(dayMs);
-    // If the span ends before midnight, first fetch any recent readings that this Pi has missed.
-    if (saved === undefined && untilMs < dayMs + DAY_MS) await days.fetchOpenHours();
-
-    // Fetch the history of each Pi that offers a better quality than the saved day is based on.
     const improvedPis = new Set<NodeId>();
     for (const [pi, offered] of offeredQualities) {
       const known = qualities.get(pi) ?? 0;
@@ -132,7 +138,7 @@ export class DayCache {
       // if it was off on this particular day.
       if (offered <= known || (saved?.isSettled && offered === ONLY_HOURS)) continue;
       await this.giveWay();
-      const quality = await days.fetchDay(pi, dayMs);
+      const quality = days.storedQuality(pi, dayMs);
       if (quality > known) improvedPis.add(pi);
       qualities.set(pi, Math.max(known, quality));
     }
@@ -142,12 +148,11 @@ export class DayCache {
       ([pi, offered]) => offered === 0 || (qualities.get(pi) ?? 0) > ONLY_HOURS,
     );
     let isSettled = saved?.isSettled === true || hasMinutes;
+    // Older summaries aren't kept, so anyone could make this Pi write them again and again.
+    const isKept = dayMs >= this.context.clock.wallMs() - REPORT_DAYS * DAY_MS;
     let isFromPeer = false;
-    if (!isSettled) {
-      const answers = await days.savedByPeers(dayMs);
-      const best = answers
-        .flatMap((text) => parseSavedDay(text, untilMs) ?? [])
-        .sort((left, right) => scoreOf(right.qualities) - scoreOf(left.qualities))[0];
+    if (!isSettled && isKept) {
+      const best = await this.fetchFromPeers(span);
       if (best !== undefined && scoreOf(best.qualities) > scoreOf([...qualities])) {
         saved = { ...best, isSettled: true };
         days.save(dayMs, JSON.stringify(saved));
@@ -181,7 +186,7 @@ export class DayCache {
           continue;
 
         // If the minutes are gone, keep the saved summary, and only apply the changed exclusions.
-        if (!(await this.fetchAgain(pis, dayMs, qualities))) {
+        if (pis.some((pi) => days.storedQuality(pi, dayMs) < (qualities.get(pi) ?? 0))) {
           if (savedRoomDay === undefined || changed.length === 0) continue;
           await this.giveWay();
           corrected.set(room, correctDay(savedRoomDay, await roomDay(sources), changed, dayMs));
@@ -203,9 +208,8 @@ export class DayCache {
       filled.length !== filledBefore.size ||
       filled.some(([room, day]) => day !== filledBefore.get(room));
 
-    const day = { untilMs, qualities: [...qualities], rooms: [...rooms], filled, isSettled };
-    // Older summaries aren't kept, so anyone could make this Pi write them again and again.
-    const isKept = dayMs >= this.context.clock.wallMs() - REPORT_DAYS * DAY_MS;
+    const state = { isSettled, isProvisional: saved?.isProvisional ?? isFetching };
+    const day = { untilMs, qualities: [...qualities], rooms: [...rooms], filled, ...state };
     if (hasChanged && isKept) days.save(dayMs, JSON.stringify(day));
 
     const judged = new Map<string, JudgedDay>();
@@ -258,26 +262,29 @@ export class DayCache {
     return toHex(this.context.hash(utf8(JSON.stringify(value)))).slice(0, 16);
   }
 
-  /**
-   * Fetches these Pis' history of a day again. Returns false if it is less complete than when the
-   * day was saved, because minutes have been deleted. The saved summary is then the better one.
-   */
-  private async fetchAgain(
-    pis: readonly NodeId[],
-    dayMs: Millis,
-    qualities: ReadonlyMap<NodeId, number>,
-  ): Promise<boolean> {
+  /** Returns the best summary of a day that a neighbour has, if any. */
+  private async fetchFromPeers([dayMs, untilMs]: Span): Promise<SavedDay | undefined> {
+    const answers = await this.context.use(historyFeature).days.savedByPeers(dayMs);
+    return answers
+      .flatMap((text) => parseSavedDay(text, untilMs) ?? [])
+      .filter(({ isProvisional }) => !isProvisional)
+      .sort((left, right) => scoreOf(right.qualities) - scoreOf(left.qualities))[0];
+  }
+
+  /** Copies a day's summary from a neighbour if this Pi has none, without computing anything. */
+  async copy(dayMs: Millis): Promise<void> {
     const { days } = this.context.use(historyFeature);
-    let isAsGood = true;
-    for (const pi of pis) {
-      if ((await days.fetchDay(pi, dayMs)) < (qualities.get(pi) ?? 0)) isAsGood = false;
-    }
-    return isAsGood;
+    if (days.saved(dayMs) !== undefined) return;
+
+    const best = await this.fetchFromPeers([dayMs, dayMs + DAY_MS]);
+    await this.giveWay(COPY_PAUSE_MS);
+    if (best !== undefined && days.saved(dayMs) === undefined)
+      days.save(dayMs, JSON.stringify(best));
   }
 
   /** Lets other work run. Throws `Refused` if this Pi is shutting down. */
-  async giveWay(): Promise<void> {
-    await pause(this.context.timers, 0);
+  async giveWay(pauseMs: Millis = 0): Promise<void> {
+    await pause(this.context.timers, pauseMs);
     if (this.isStopped) throw new Refused(503, refusal("pi-stopping"));
   }
 }

@@ -9,6 +9,7 @@ import type { FeatureContext } from "#feature/feature";
 import { Refused } from "#feature/operation";
 import type { Span } from "../history/charts.ts";
 import { historyFeature } from "../history/feature.ts";
+import { REPORT_DAYS } from "../history/storage/tiers.ts";
 import { exclusionTable, importTable } from "../history/tables.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { activityOf } from "./activity.ts";
@@ -39,6 +40,7 @@ export class Reports implements Service {
   private readonly cache: DayCache;
   private readonly jobs = new Map<string, ReportJob>();
   private preparedHour: number | undefined;
+  private copiedOnMs: Millis | undefined;
   private isPreparing = false;
 
   constructor(private readonly context: FeatureContext) {
@@ -59,21 +61,29 @@ export class Reports implements Service {
     });
   }
 
-  /** Summarises yesterday, and the other recent days on which this Pi was running. */
+  /**
+   * Summarises the recent days. Older days have lost their minutes, so their summaries are copied
+   * from the neighbours. That happens once a day, and keeps them safe when old Pis are replaced.
+   */
   private async prepare(nowMs: Millis): Promise<void> {
-    const { self, use } = this.context;
-    const { days } = use(historyFeature);
+    const history = this.context.use(historyFeature);
+    const { days } = history;
     const todayMs = Math.floor(nowMs / DAY_MS) * DAY_MS;
+    const shouldCopy = this.copiedOnMs !== todayMs && !history.isFetching();
+    if (shouldCopy) this.copiedOnMs = todayMs;
 
     this.isPreparing = true;
     try {
-      for (let daysAgo = 1; daysAgo <= PREPARED_DAYS; daysAgo++) {
+      for (let daysAgo = 1; daysAgo <= (shouldCopy ? REPORT_DAYS : PREPARED_DAYS); daysAgo++) {
         const dayMs = todayMs - daysAgo * DAY_MS;
-        const wasPiRunning = days.saved(dayMs) !== undefined || days.hasPublished(self, dayMs);
-        if ((!wasPiRunning && daysAgo > 1) || days.isDeleted(dayMs)) continue;
+        const span = [dayMs, dayMs + DAY_MS] as const;
+        const hasReadings = daysAgo === 1 || [...days.published(dayMs).values()].some(Boolean);
+        if (!hasReadings || days.isDeleted(dayMs) || history.isFetching(span)) continue;
+
         // Let other work run first. Reading a day then computes and saves its summary if necessary.
         await this.cache.giveWay();
-        await this.cache.read([dayMs, dayMs + DAY_MS]);
+        if (daysAgo <= PREPARED_DAYS) await this.cache.read(span);
+        else await this.cache.copy(dayMs);
       }
     } finally {
       this.isPreparing = false;

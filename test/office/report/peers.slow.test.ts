@@ -1,14 +1,12 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { historyFeature } from "#office/history/feature";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { reportOf } from "./ask-report.ts";
 
 test("a new Pi gives the same report as the others, even if it couldn't reach them at first", async (t) => {
   const office = new MemoryOffice(t);
-  // Each Pi only keeps old per-minute data for its own room. This imitates a large office, where a
-  // Pi lacks that data for most rooms.
   const add = (room: string) => office.add(`${room}-pi`, room);
   const lab = await add("lab");
   const den = await add("den");
@@ -47,14 +45,24 @@ test("a new Pi gives the same report as the others, even if it couldn't reach th
   await office.run(2 * MINUTE_MS);
   assert.deepEqual(await figuresOf(hall), completeFigures);
 
-  // The new Pi deletes the per-minute data that it fetched, but its report stays the same.
-  await office.run(15 * SECOND_MS);
-  const minutes = hall
-    .use(historyFeature)
-    .segments("den", "motion")
-    .filter(({ tier }) => tier === "minute");
-  assert.ok(minutes.length < 4);
-
   office.partition([hall], [lab, den]);
   assert.deepEqual(await figuresOf(hall), completeFigures);
+});
+
+test("a new Pi copies the summaries of old days before anyone asks for their report", async (t) => {
+  const office = new MemoryOffice(t);
+  const lab = await office.add("lab-pi", "lab");
+  for (const days of [1, 40]) {
+    lab.measure(1, { kind: "motion", sensor: "pir" });
+    await office.run(SECOND_MS);
+    lab.host.parts.clock.step(days * DAY_MS);
+    await office.run(70 * SECOND_MS);
+  }
+
+  const hall = await office.add("hall-pi", "hall");
+  hall.host.parts.clock.step(lab.context.clock.wallMs() - hall.context.clock.wallMs());
+  await office.run(2 * MINUTE_MS);
+
+  const mondayOn = (pi: typeof lab) => pi.use(historyFeature).days.saved(Date.UTC(2026, 0, 5));
+  assert.deepEqual(JSON.parse(mondayOn(hall) ?? ""), JSON.parse(mondayOn(lab) ?? ""));
 });

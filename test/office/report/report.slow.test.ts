@@ -346,7 +346,7 @@ test("a late Pi's data doesn't erase the figures of a day whose minute data has 
   const series = days.series().flatMap((original) => [original, { ...original, origin: late }]);
   t.mock.method(days, "series", () => series);
   t.mock.method(days, "published", () => published);
-  t.mock.method(days, "fetchDay", async (id: typeof self) => published.get(id));
+  t.mock.method(days, "storedQuality", (id: typeof self) => published.get(id));
 
   const before = (await reportOf(pi, WEEK)).office;
   published.set(self, 1).set(late, 3);

@@ -205,7 +205,7 @@ test("a Pi only uses a neighbour's saved day if it is valid, and minute data is 
   let answers = [heating];
   t.mock.method(days, "saved", () => undefined);
   t.mock.method(days, "published", () => new Map([[pi.host.id, quality]]));
-  t.mock.method(days, "fetchDay", async () => quality);
+  t.mock.method(days, "storedQuality", () => quality);
   t.mock.method(days, "savedByPeers", async () => answers);
   assert.equal((await row()).heating_h, null);
 
@@ -222,6 +222,20 @@ test("a Pi only uses a neighbour's saved day if it is valid, and minute data is 
 
   answers = [heating.replace('["a",3]', '["a",1]')];
   assert.equal((await row()).heating_h, null, "a day from hourly means is no better");
+});
+
+test("a day that was summarised while its history was arriving is computed again", async (t) => {
+  const { pi, skip, row } = await labOffice(t);
+  pi.measure(27);
+  const history = pi.use(historyFeature);
+  t.mock.method(history, "isFetching", () => true);
+  t.mock.method(history.days, "series", () => []);
+  await skip(DAY_MS);
+  await skip(HOUR_MS);
+  assert.equal((await reportOf(pi, WEEK)).office.too_warm_h, null);
+
+  t.mock.restoreAll();
+  assert.equal((await row()).too_warm_h, 0.37);
 });
 
 test("a boiler counts for the rooms that have no heater of their own", async (t) => {
