@@ -297,7 +297,8 @@ function listValidPeriods(run: SensorRun) {
  * changes, so a value lasts until it is stale, its device fails, or an excluded period begins.
  */
 function validUntilMs(run: SensorRun, startMs: Millis): Millis {
-  const staleMs = startMs + run.lengthMs + freshMs(run.holdMs);
+  // Rows that were imported from an export have no hold time, because they state their duration.
+  const staleMs = startMs + run.lengthMs + (run.holdMs === 0 ? 0 : freshMs(run.holdMs));
   const failureMs = run.failures.length > 0 ? nextFailureMs(run, startMs) : Infinity;
   const excludedMs = run.excluded.length > 0 ? nextExclusionMs(run, startMs) : Infinity;
   return Math.min(staleMs, failureMs, excludedMs) + run.shiftMs;
