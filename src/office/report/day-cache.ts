@@ -167,7 +167,9 @@ export class DayCache {
     // saved. `corrected` is only returned, and holds old summaries with changed exclusions applied.
     const rooms = new Map<string, SavedRoom>(saved?.rooms);
     const corrected = new Map<string, RoomDay>();
-    const series = [...groupBy(days.series(), ({ room }) => room)];
+    // An old day is computed on every request, so don't search it if no Pi was running then.
+    const mayBeMeasured = isKept || [...offeredQualities.values()].some(Boolean);
+    const series = [...groupBy(mayBeMeasured ? days.series() : [], ({ room }) => room)];
     const { zone } = this.terms.before("week", OFFICE, dayMs + DAY_MS);
     let hasChanged = improvedPis.size > 0 || isSettled !== saved?.isSettled;
     for (const [index, [room, roomSeries]] of series.entries()) {
