@@ -21,11 +21,13 @@ const STEP_MS = 5 * MINUTE_MS;
 /** A file with a column for each room is the harder case, because it is much quicker to parse. */
 const LAYOUTS = {
   "a row for each reading": {
+    options: [],
     header: "time,room,kind,value,unit",
     write: (time: string, values: string[]) =>
       values.map((value, at) => `${time},${ROOMS[at]},temperature,${value},degC`).join("\n"),
   },
   "a column for each room": {
+    options: ROOMS.flatMap((room) => ["--column", `${room} temperature*:room=${room}`]),
     header: ["time", ...ROOMS.map((room) => `${room} temperature (°C)`)].join(),
     write: (time: string, values: string[]) => [time, ...values].join(),
   },
@@ -46,10 +48,11 @@ export async function measure(options: Options): Promise<void> {
     const path = join(office.folder, "readings.csv");
     writeFileSync(path, createFile(layout));
 
-    const result = await measureImport(pi, lamp, path);
+    const words = [path, ...layout.options];
+    const result = await measureImport(pi, lamp, words);
     reportColumn("Importing a million readings", name, result);
     results.push(result);
-    await profile("import", pi, options, () => measureImport(pi, lamp, path));
+    await profile("import", pi, options, () => measureImport(pi, lamp, words));
   }
 
   reportGoal("importRatio", Math.max(...results.map(({ ratio }) => ratio)));
@@ -70,7 +73,7 @@ function createFile({ header, write }: (typeof LAYOUTS)[keyof typeof LAYOUTS]): 
   return `${header}\n${rows.join("\n")}\n`;
 }
 
-async function measureImport(pi: Pi, lamp: Lamp, path: string) {
+async function measureImport(pi: Pi, lamp: Lamp, [path = "", ...options]: readonly string[]) {
   const parseStartMs = nowMs();
   await finished(createReadStream(path).pipe(parse()).resume());
   const parseMs = nowMs() - parseStartMs;
@@ -79,7 +82,7 @@ async function measureImport(pi: Pi, lamp: Lamp, path: string) {
   const sampling = setInterval(() => memory.push(memoryMiB(pi)), 100);
   const startMs = nowMs();
   let importMs = 0;
-  const importing = pi.cli("history", "import", path, "--yes").finally(() => {
+  const importing = pi.cli("history", "import", path, "--yes", ...options).finally(() => {
     importMs = nowMs() - startMs;
   });
 

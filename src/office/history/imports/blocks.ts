@@ -69,10 +69,10 @@ function toBucket(kind: Kind, { atMs, value, summary }: PastReading): Bucket {
   if (summary === undefined) return bucketOf(atMs, toSteps(kind, value));
 
   const count = summary.durationS;
-  const min = toSteps(kind, summary.min);
-  const max = toSteps(kind, summary.max);
-  // Rounding must not move the mean outside the range.
-  const sum = Math.min(Math.max(toSteps(kind, value * count), min * count), max * count);
+  const sum = toSteps(kind, value * count);
+  // The rounded range must still contain the mean.
+  const min = Math.min(toSteps(kind, summary.min), Math.floor(sum / count));
+  const max = Math.max(toSteps(kind, summary.max), Math.ceil(sum / count));
   return { atMs, count, min, max, sum };
 }
 
