@@ -4,6 +4,7 @@
 // `page(fields, rows, offset)` formats a result as JSON text, with as many rows as fit. If rows
 // remain, it tells the model how to ask for the next page.
 
+import { explainIncomplete } from "#office/history/shared/incomplete";
 import * as v from "valibot";
 import { groupBy } from "#base/group-by";
 import { Formats } from "#base/language/formats";
@@ -14,7 +15,7 @@ import { type AlertDocument, alertSchema } from "#office/alerts/schemas";
 import { type BookingsDocument, bookingsSchema } from "#office/calendars/schemas";
 import { type ActuatorDocument, actuatorSchema } from "#office/control/schemas";
 import { actuatorPath } from "#office/control/shared/actuator-path";
-import { type HistoryDocument, historySchema } from "#office/history/schemas";
+import { type HistoryDocument, historySchema, historySpaceSchema } from "#office/history/schemas";
 import { personSchema } from "#office/people/schemas";
 import { reportSchema } from "#office/report/schemas";
 import { findingSentences } from "#office/report/shared/findings";
@@ -141,7 +142,8 @@ export const READING_TOOLS: Readonly<Record<string, Tool>> = {
       if (room === "" && device === "") throw new Error("Specify a room or a device.");
 
       const query = new URLSearchParams({ room, device, kind, from, to });
-      return historyPage(await api.get(`/v1/history?${query}`, historySchema));
+      const history = await api.get(`/v1/history?${query}`, historySchema);
+      return historyPage({ ...history, ...(await describeCompleteness(history, api)) });
     },
   }),
   get_people: tool({
@@ -221,7 +223,8 @@ export const READING_TOOLS: Readonly<Record<string, Tool>> = {
       const rows = report.rooms.map(({ heat_map: _, ...row }) => row);
       // Rooms without a value come last.
       rows.sort((left, right) => (right[order] ?? -1) - (left[order] ?? -1));
-      return page({ from, until, limits, findings, total }, rows, offset);
+      const completeness = await describeCompleteness(report, api);
+      return page({ ...completeness, from, until, limits, findings, total }, rows, offset);
     },
   }),
 };
@@ -372,6 +375,14 @@ function actuatorRow(document: ActuatorDocument) {
     next,
     problem,
   };
+}
+
+/** Adds a sentence to `complete: false`, because a model might overlook the field alone. */
+async function describeCompleteness({ complete }: { readonly complete: boolean }, api: CallerApi) {
+  if (complete) return { complete };
+
+  const state = await api.get("/v1/history/space", historySpaceSchema);
+  return { complete, warning: explainIncomplete(state).text };
 }
 
 /** Formats a history as a page, and merges adjacent points until at most `POINTS_MAX` remain. */

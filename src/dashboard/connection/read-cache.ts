@@ -32,6 +32,16 @@ export function reloadHistory(): void {
   reloadWhere(isHistory);
 }
 
+/** Reloads the charts and reports from which readings were missing. */
+export function reloadIncomplete(): void {
+  reloadWhere(({ state }) => isIncomplete(state.data));
+}
+
+/** Whether a cached answer says that readings are missing from it. */
+export function isIncomplete(answer: unknown): boolean {
+  return Object(answer).document?.complete === false;
+}
+
 /**
  * Reloads all reads, except charts and reports that have finished loading. One that is still
  * loading may be waiting for the Pi that we lost.

@@ -3,7 +3,7 @@
 
 import { QueryObserver, type QueryObserverOptions } from "@tanstack/query-core";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import { readCache } from "./read-cache.ts";
+import { isIncomplete, readCache } from "./read-cache.ts";
 import {
   apiFetch,
   type FailedRequest,
@@ -104,8 +104,11 @@ function describeQuery<T>(
 ): QueryObserverOptions<Answer<T>, FailedRequest> {
   const { everyMs, isPaused, keepsPrevious, keptMs = 0 } = options;
   const { load = (signal) => resultOf<T>(apiFetch(path, { signal })) } = options;
-  const findInterval = (answer: Answer<T> | undefined) =>
-    typeof everyMs === "function" ? answer && everyMs(answer.document) : everyMs;
+  const findInterval = (answer: Answer<T> | undefined) => {
+    const usualMs = typeof everyMs === "function" ? answer && everyMs(answer.document) : everyMs;
+    // An answer from which readings are missing is never final.
+    return isIncomplete(answer) ? Math.min(usualMs ?? RECOVERY_MS, RECOVERY_MS) : usualMs;
+  };
 
   return {
     queryKey: [path],

@@ -1,6 +1,7 @@
 // Lets administrators try out thermostat temperatures or a ventilation rule on a room's past
 // readings. A chart shows when the actuator would have been on.
 
+import { CatchUpNotice } from "../history/catch-up-notice.tsx";
 import { useLayoutEffect, useState } from "preact/hooks";
 import type { ActuatorDocument, RulePreviewDocument } from "#office/control/schemas";
 import type { RoomDocument } from "#office/rooms/schemas";
@@ -106,6 +107,7 @@ export function RulePreview({ room, actuators }: Props) {
       </form>
       {preview !== undefined && (
         <>
+          {preview.complete === false && <CatchUpNotice reload={runPreview} />}
           <p role="status">{resultText(preview, locale)}</p>
           <PreviewChart preview={preview} />
           <p class="note">{t("previewNote")}</p>

@@ -2,6 +2,7 @@
 // and lets administrators import past readings.
 
 import "./compare.css";
+import { CatchUpNotice } from "./catch-up-notice.tsx";
 import { useMemo, useState } from "preact/hooks";
 import { ROOM_KINDS, type RoomKind } from "#base/readings/kind";
 import { PERIODS } from "#base/time/period-lengths";
@@ -27,10 +28,8 @@ const ImportDialog = lazy(async () => (await import("./import/import-dialog.tsx"
 
 /** Requests are delayed by this long, so that quick clicks on "earlier" cause only one request. */
 const SETTLE_MS = 200;
-/** How long to wait before reloading a complete history. */
+/** How long to wait before reloading the history. */
 const REFRESH_MS = 300_000;
-/** How long to wait before reloading while the Pi is still fetching history from other Pis. */
-const INCOMPLETE_MS = 5_000;
 
 export function CompareView({ office }: { readonly office: LiveOffice }) {
   const t = useTexts("common");
@@ -53,7 +52,7 @@ export function CompareView({ office }: { readonly office: LiveOffice }) {
   const span = spanParameters(PERIODS[period.length].spanS, period.endS);
   const path = `/v1/history/rooms?${new URLSearchParams({ kind, ...span })}`;
   const read = useRead<OfficeHistoryDocument>(path, {
-    everyMs: ({ complete }) => (complete ? REFRESH_MS : INCOMPLETE_MS),
+    everyMs: REFRESH_MS,
     isPaused: !useIsSettled(path, SETTLE_MS),
   });
   return (
@@ -88,6 +87,7 @@ export function CompareView({ office }: { readonly office: LiveOffice }) {
         <PeriodChoice period={period} onChange={setPeriod} />
       </div>
       <ReadStatus read={read} what="history" />
+      {read.data?.complete === false && <CatchUpNotice />}
       {read.data && <Rooms office={office} history={read.data} floor={floor} />}
       <SpaceNote />
     </section>
@@ -110,14 +110,7 @@ function Rooms({ office, history, floor }: RoomsProps) {
   // on every live update, and the strips would be redrawn each second.
   const strips = useMemo(() => <RoomStrips history={{ ...history, rooms }} />, [history, floor]);
 
-  if (rooms.length === 0) {
-    const title = t(history.complete ? "historyStates.empty" : "historyStates.fetching");
-    return <EmptyState icon="compare" title={title} />;
-  }
-  return (
-    <div class="panel">
-      {!history.complete && <p role="status">{t("historyStates.fetching")}</p>}
-      {strips}
-    </div>
-  );
+  if (rooms.length > 0) return <div class="panel">{strips}</div>;
+
+  return history.complete ? <EmptyState icon="compare" title={t("historyStates.empty")} /> : null;
 }

@@ -4,6 +4,7 @@
 
 import "uplot/dist/uPlot.min.css";
 import "./chart.css";
+import { CatchUpNotice } from "./catch-up-notice.tsx";
 import { useEffect, useState } from "preact/hooks";
 import { PERIODS } from "#base/time/period-lengths";
 import { setQuery, useQuery, useQueryChoice } from "../browser/address.ts";
@@ -62,6 +63,7 @@ export function roomSource(key: string): Source {
 }
 
 interface LoadedLines {
+  readonly complete: boolean;
   readonly kind: ReadingKind;
   /** Empty if a past period has no readings. */
   readonly lines: readonly ChartLine[];
@@ -126,6 +128,7 @@ export function History({ measurements, others }: Props) {
   // as bars.
   const activityRead = useActivity(room, period, REFRESH_MS);
   const activity = activityRead.data;
+  const isIncomplete = read.data?.complete === false || activity?.complete === false;
 
   // A zoom ends when the period changes.
   const [zoom, setZoom] = useState<ChartSpan>();
@@ -179,9 +182,10 @@ export function History({ measurements, others }: Props) {
         ))}
         {zoom && <SmallButton onClick={() => setZoom(undefined)}>{t("zoomOut")}</SmallButton>}
       </div>
+      {isIncomplete && <CatchUpNotice />}
       <div class="chart-area" aria-busy={!read.data && !read.failure}>
         <ReadStatus read={read} what="history" />
-        {read.data && lines.length === 0 && (
+        {read.data?.complete && lines.length === 0 && (
           <EmptyState icon="compare" title={tCommon("historyStates.empty")} />
         )}
         {span && lines.length > 0 && (
@@ -248,13 +252,7 @@ function useLines(sources: readonly Source[], query: CommonQuery): Read<LoadedLi
   const read = useRead<LoadedLines>(key.join(), {
     everyMs: REFRESH_MS,
     keepsPrevious: true,
-    load: async (signal) => {
-      const result = await loadLines(sources, query, signal);
-      if (!result.ok) return result;
-
-      const lines = result.document;
-      return { ok: true, document: { kind: query.kind, lines, span: findSpan(lines, query) } };
-    },
+    load: (signal) => loadLines(sources, query, signal),
   });
 
   // Hide the previous measurement's lines while loading, because they would have the wrong unit.
@@ -280,7 +278,7 @@ async function loadLines(
   sources: readonly Source[],
   query: CommonQuery,
   signal: AbortSignal,
-): Promise<WriteResult<readonly ChartLine[]>> {
+): Promise<WriteResult<LoadedLines>> {
   const requests = sources.map((source) => loadSeries({ ...query, ...source }, signal));
   const lines: ChartLine[] = [];
   for (const [index, result] of (await Promise.all(requests)).entries()) {
@@ -289,14 +287,15 @@ async function loadLines(
   }
 
   const allSeries = lines.map(({ series }) => series);
-  // Only a past period has an `endS`. If it has no readings, return no lines at all.
-  if (query.endS !== undefined) {
-    return { ok: true, document: allSeries.some(({ points }) => points.length > 0) ? lines : [] };
-  }
-
   // In a new office, the data may cover only a few steps. If so, load it again with finer steps.
-  const finer = refineSparseQuery(query, allSeries);
-  return finer === undefined ? { ok: true, document: lines } : loadLines(sources, finer, signal);
+  const isPast = query.endS !== undefined;
+  const complete = allSeries.every((series) => series.complete !== false);
+  const finer = complete && !isPast && refineSparseQuery(query, allSeries);
+  if (finer) return loadLines(sources, finer, signal);
+
+  const isEmpty = isPast && allSeries.every(({ points }) => points.length === 0);
+  const span = findSpan(lines, query);
+  return { ok: true, document: { complete, kind: query.kind, lines: isEmpty ? [] : lines, span } };
 }
 
 function intervalText(seconds: number): string {

@@ -10,6 +10,8 @@ import type { ReadingKind } from "../texts/format.ts";
 export type SeriesPoint = readonly [number, number | null, number | null, number | null];
 
 export interface RoomSeries {
+  /** False if the Pi lacks some readings of this period. */
+  readonly complete: boolean;
   readonly stepS: number;
   readonly points: readonly SeriesPoint[];
 }
@@ -96,7 +98,7 @@ export async function loadSeries(
 const GAP_STEPS = 1.5;
 
 /** The Pi omits steps without data. This inserts an empty point in each gap, to break the line. */
-function withGaps({ step_s, points }: HistoryDocument): RoomSeries {
+function withGaps({ complete, step_s, points }: HistoryDocument): RoomSeries {
   const series: SeriesPoint[] = [];
   for (const [time, mean, lowest, highest] of points) {
     const atS = Date.parse(time) / 1_000;
@@ -104,5 +106,5 @@ function withGaps({ step_s, points }: HistoryDocument): RoomSeries {
     if (atS - previousS > step_s * GAP_STEPS) series.push([previousS + step_s, null, null, null]);
     series.push([atS, mean, lowest, highest]);
   }
-  return { stepS: step_s, points: series };
+  return { complete, stepS: step_s, points: series };
 }

@@ -1,6 +1,7 @@
 // The table on the History page. A hundred lines in one chart would be impossible to tell apart, so
 // each room gets its own row with a small chart, called a strip. All strips share one time axis.
 
+import { CatchUpNotice } from "./catch-up-notice.tsx";
 import { useMemo, useState } from "preact/hooks";
 import type { OfficeHistoryDocument } from "#office/history/schemas";
 import { useQueryChoice } from "../browser/address.ts";
@@ -105,6 +106,7 @@ export function RoomStrips({ history }: Props) {
   return (
     <>
       <ReadFailure read={read} what="outOfRange" />
+      {history.complete && read.data?.complete === false && <CatchUpNotice />}
       <Legend ranges={ranges} text={text} />
       <label class="strip-order">
         {tCommon("sortBy")} <Select options={orders} value={order} choose={setOrder} />

@@ -77,7 +77,7 @@ export function Sparkline({ room, kind, current, target }: Props) {
 /**
  * Loads a room's series while the element is visible. It reloads the series whenever a new point is
  * due, because a wall screen shows the same cards for months. A failure isn't shown, as the card
- * is complete without its sparkline.
+ * is complete without its sparkline. For the same reason, an incomplete series is left out.
  */
 function useRecentSeries(
   { room, kind }: Subject,
@@ -104,7 +104,7 @@ function useRecentSeries(
       return finer ? loadSeries(finer, signal) : result;
     },
   });
-  return read.data;
+  return read.data?.complete === false ? undefined : read.data;
 }
 
 /** Appends the current value, with a gap before it if the sensor was offline. */

@@ -6,6 +6,7 @@
 import type { HistorySpaceDocument } from "#office/history/schemas";
 import { limitSentences } from "#office/report/shared/limits";
 import "./report.css";
+import { CatchUpNotice } from "../history/catch-up-notice.tsx";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import type { Formats } from "#base/language/formats";
 import { localDate } from "#base/time/week";
@@ -57,7 +58,7 @@ export function ReportView({ office, period, floor }: Props) {
   });
   const report = read.data;
   // `office.data` is the fraction of the period that has readings.
-  const isDefaultPeriodEmpty = period === "" && report?.progress === null && !report.office.data;
+  const isDefaultPeriodEmpty = period === "" && report?.progress === null && report.complete && !report.office.data;
   useEffect(() => {
     if (isDefaultPeriodEmpty) setDefaultPeriod("this-week");
   }, [isDefaultPeriodEmpty]);
@@ -166,6 +167,7 @@ export function ReportView({ office, period, floor }: Props) {
       </div>
       {!report && !read.failure && <Loading text={tReport("firstIsSlow")} />}
       <ReadFailure read={read} what="report" />
+      {report?.complete === false && <CatchUpNotice />}
       {body}
     </article>
   );

@@ -22,6 +22,8 @@ interface Reply extends Pick<AnswerDocument, "answer" | "suggestions"> {
   readonly link?: AnswerDocument["link"];
   readonly isUnderstood?: boolean;
   readonly offer?: Offer;
+  /** The question, if readings were missing from its answer. */
+  readonly toRepeat?: string;
 }
 
 /** A typed command as the Pi has understood it. Nothing happens until the user accepts it. */
@@ -38,7 +40,7 @@ const NO_REPLY: Reply = { answer: "" };
  * the user types, `ask` to submit a question, and `accept` to carry out an offer.
  */
 export function useQuestions(locale: Locale) {
-  const [{ answer, suggestions = [], link, offer }, setReply] = useState(NO_REPLY);
+  const [{ answer, suggestions = [], link, offer, toRepeat }, setReply] = useState(NO_REPLY);
   const user = useUser();
   // Requests are numbered, so that a late reply to an earlier one can be ignored.
   const latestRequestId = useRef(0);
@@ -75,7 +77,7 @@ export function useQuestions(locale: Locale) {
     if (requestId === latestRequestId.current) setReply({ answer: result });
   };
 
-  return { answer, suggestions, link, offer, ask, complete, accept };
+  return { answer, suggestions, link, offer, toRepeat, ask, complete, accept };
 }
 
 function queryOf(question: string, { settings: { language, degrees }, format }: Locale) {
@@ -103,6 +105,11 @@ async function fetchAnswer(question: string, locale: Locale, user?: User): Promi
   const { answer, suggestions = [], intent, alternative, link } = document;
   // If the command would have no effect, the Pi may suggest a target as an `alternative`.
   if (alternative) return { answer, isUnderstood: true, offer: targetOffer(alternative, locale) };
+
+  if (document.complete === false) {
+    // The first line says that readings are missing. The search shows a live notice instead.
+    return { answer: answer.replace(/^.*\n/, ""), link, isUnderstood: true, toRepeat: question };
+  }
 
   return { answer, suggestions, link, isUnderstood: intent !== "unknown" };
 }

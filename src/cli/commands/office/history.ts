@@ -1,5 +1,6 @@
 // The command that shows past readings as a chart, a table, CSV or JSON.
 
+import { warnIfIncomplete } from "../../incomplete.ts";
 import { EXIT, ExitError } from "#base/exit";
 import type { Degrees } from "#base/language/degrees";
 import { isKind } from "#base/readings/kind";
@@ -97,18 +98,16 @@ async function history(
   if (room === undefined) return printRooms(await cli.api.get(path, officeHistorySchema), cli);
 
   const document = await cli.api.get(path, historySchema);
+  await warnIfIncomplete(cli, document);
+
   const nameOf = await (options.device ? deviceNames(cli) : roomNames(cli));
   const name = nameOf((options.device ? document.device : document.room) ?? room);
   cli.stdout(chart(name, document, await cli.degrees(), cli));
 }
 
 async function printRooms(document: OfficeHistoryDocument, cli: Cli): Promise<void> {
-  const { kind, unit, from, to, rooms, complete } = document;
-  if (!complete)
-    cli.stderr(
-      "This Pi is still fetching readings from the other Pis, so some may be missing. Try again " +
-        "in a moment.\n",
-    );
+  const { kind, unit, from, to, rooms } = document;
+  await warnIfIncomplete(cli, document);
 
   const span = `from ${localTime(from)} to ${localTime(to)}`;
   if (rooms.length === 0) return cli.stdout(`No room has ${kindText(kind)} readings ${span}.\n`);

@@ -1,5 +1,6 @@
 // The subcommands that preview a rule or a thermostat by replaying a room's past readings.
 
+import { warnIfIncomplete } from "../../incomplete.ts";
 import { parse } from "yaml";
 import { EXIT, ExitError } from "#base/exit";
 import type { Degrees } from "#base/language/degrees";
@@ -85,6 +86,8 @@ async function describe(
   degrees: Degrees,
   cli: Cli,
 ) {
+  await warnIfIncomplete(cli, preview);
+
   const room = (await roomNames(cli))(preview.room);
   const { from, to, on_s: onS, starts, empty_s: emptyS, unknown_s: unknownS } = preview;
   const span = `${localDate(new Date(from))} to ${localDate(new Date(to))}`;

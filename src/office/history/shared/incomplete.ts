@@ -1,0 +1,22 @@
+// Explains why an answer has `complete: false`. The dashboard, the commands, the chat bots, the MCP
+// tools and the weekly summary all use this text.
+
+import type { CodedDiagnosis } from "#base/problems/diagnosis";
+import { refusal } from "#base/problems/refusals";
+
+/** The state of a Pi's whole history, as in `GET /v1/history/space`. */
+interface CatchUpState {
+  readonly complete: boolean;
+  /** The progress from 0 to 1, or null if the Pi isn't fetching anything. */
+  readonly progress: number | null;
+}
+
+/** The progress to report if the Pi has caught up just after it gave an incomplete answer. */
+const NEARLY_DONE = 0.99;
+
+/** Returns the explanation for an incomplete answer. Use `refusalIn` to translate it. */
+export function explainIncomplete({ complete, progress }: CatchUpState): CodedDiagnosis {
+  if (progress === null && !complete) return refusal("history-missing");
+
+  return refusal("history-fetching", { percent: Math.floor(100 * (progress ?? NEARLY_DONE)) });
+}
