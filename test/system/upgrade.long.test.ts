@@ -1,3 +1,5 @@
+import type { SegmentDocument } from "#office/history/schemas";
+import { assertHasYears, readOwnYears, waitForCatchUp, writeYears } from "../office/history/generated-year.ts";
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
@@ -33,10 +35,10 @@ const OLDER = [
    child.on("exit", (code) => process.exit(code ?? 1));`,
 ];
 
-async function startOlderOffice(t: TestContext) {
+async function startOlderOffice(t: TestContext, size = SIZE, prepare?: typeof writeYears) {
   const office = new RealOffice();
   const plans = await office.plan(
-    Array.from({ length: SIZE }, (_, index) => ({ name: `pi-${index}` })),
+    Array.from({ length: size }, (_, index) => ({ name: `pi-${index}` })),
   );
   const nodes = office.nodes;
   nodes.push(...plans.map((plan) => new NodeProcess({ ...plan, prefix: OLDER })));
@@ -45,7 +47,7 @@ async function startOlderOffice(t: TestContext) {
 
   const agreed = async () => {
     const meshes = await Promise.all(nodes.map((node) => node.get<MeshDocument>("/v1/mesh")));
-    return meshes.every((mesh) => mesh?.nodes === SIZE && mesh.digest === meshes[0]?.digest);
+    return meshes.every((mesh) => mesh?.nodes === size && mesh.digest === meshes[0]?.digest);
   };
   const restartWith = async (index: number, prefix: readonly string[]) => {
     const plan = plans[index];
@@ -61,6 +63,7 @@ async function startOlderOffice(t: TestContext) {
     assert.ok(others.every((list) => list?.every(({ state }) => state === "online")));
   };
 
+  await prepare?.(nodes);
   for (const node of nodes) node.start();
   await until("all nodes with the older version agree", agreed, STEP_MS_MAX);
   return { nodes, restartWith };
@@ -83,6 +86,49 @@ test("a mesh is upgraded from an older version one node at a time, and can go ba
   await restartWith(0, OLDER);
   assert.equal((await nodes[0]?.get<{ readonly value: number }>(target))?.value, 21);
 });
+
+test("eight Pis that each had a share of the history all have everything after an upgrade", {
+  skip,
+}, async (t) => {
+  const { nodes, restartWith } = await startOlderOffice(t, 8, writeYears);
+  const years = await readOwnYears(nodes);
+
+  // Version 0.6.0 keeps a room's hourly averages on the room's own Pi and on three others.
+  for (const room of years.keys()) {
+    const isShared = async () => (await countCopies(nodes, room, "hour")) === 4;
+    await until(`four Pis have the year of ${room}`, isShared, MESSAGE_MS_MAX);
+  }
+
+  // Each Pi catches up before the next is updated, so the first only has older Pis to ask.
+  for (const index of nodes.keys()) {
+    await restartWith(index, []);
+    const node = nodes[index] ?? assert.fail("There is no such Pi.");
+    t.diagnostic(`${node.plan.name} caught up in ${Math.round(await waitForCatchUp(node))} ms.`);
+    await assertHasYears(node, years);
+  }
+
+  for (const node of nodes) await assertHasYears(node, years);
+  for (const room of years.keys()) {
+    for (const tier of ["raw", "minute", "hour"]) {
+      const isEverywhere = async () => (await countCopies(nodes, room, tier)) === nodes.length;
+      await until(`all Pis store the same ${tier} segments of ${room}`, isEverywhere);
+    }
+  }
+});
+
+/** Counts the Pis that store the same segments of a room as the Pi that recorded them. */
+async function countCopies(nodes: readonly NodeProcess[], room: string, tier: string) {
+  const path = `/v1/history/segments?room=${room}&kind=temperature`;
+  const stored = new Map<string, string>();
+  for (const node of nodes) {
+    const segments = await node.send<SegmentDocument[]>("GET", path);
+    const hashes = segments.flatMap((segment) => (segment.tier === tier ? segment.sha256 : []));
+    stored.set(node.plan.name, hashes.sort().join());
+  }
+
+  assert.ok(stored.get(room));
+  return [...stored.values()].filter((hashes) => hashes === stored.get(room)).length;
+}
 
 test("an upgrade keeps past alerts and silences, and doesn't send the past again", {
   skip,
