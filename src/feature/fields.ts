@@ -80,6 +80,13 @@ export const textParameter = (example: string, pattern?: string) =>
 export const optionalField = <const S extends v.GenericSchema>(schema: S, description: string) =>
   v.exactOptional(described(schema, description));
 
+/** The field `complete` of every answer that is made from the history. Version 0.6.0 omits it. */
+export const complete = described(
+  v.optional(v.boolean(), true),
+  "False if this Pi lacks past readings that the answer needs, usually because it is still " +
+    "fetching them from other Pis. `GET /v1/history/space` shows the progress.",
+);
+
 export const roomParameter = described(
   textParameter("meeting-room", ROOM_NAME_PATTERN.source),
   "The key or name of a room. If several rooms have this name, the request fails with status 409.",

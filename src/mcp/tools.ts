@@ -4,7 +4,6 @@
 // `page(fields, rows, offset)` formats a result as JSON text, with as many rows as fit. If rows
 // remain, it tells the model how to ask for the next page.
 
-import { explainIncomplete } from "#office/history/shared/incomplete";
 import * as v from "valibot";
 import { groupBy } from "#base/group-by";
 import { Formats } from "#base/language/formats";
@@ -16,6 +15,7 @@ import { type BookingsDocument, bookingsSchema } from "#office/calendars/schemas
 import { type ActuatorDocument, actuatorSchema } from "#office/control/schemas";
 import { actuatorPath } from "#office/control/shared/actuator-path";
 import { type HistoryDocument, historySchema, historySpaceSchema } from "#office/history/schemas";
+import { explainIncomplete } from "#office/history/shared/incomplete";
 import { personSchema } from "#office/people/schemas";
 import { reportSchema } from "#office/report/schemas";
 import { findingSentences } from "#office/report/shared/findings";

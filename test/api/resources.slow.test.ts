@@ -8,7 +8,6 @@ const WITHOUT_ITEMS: Readonly<Record<string, string>> = {
   "/v1/readings": "A reading is a measurement. The list has filters instead.",
   "/v1/audit-log": "An event has no id, and newer events overwrite it.",
   "/v1/actuators/{room}/{actuator}/events": "These are the events of one actuator.",
-  "/v1/history/out-of-range": "This is one column of the report, for any period.",
   "/v1/history/segments": "This is a report on the stored history.",
   "/v1/nodes/{node}/doctor": "These are the lines of one report.",
   "/v1/nodes/{node}/pins": "This is one drawing of the 40 pins.",

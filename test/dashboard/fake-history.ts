@@ -10,7 +10,7 @@ export async function wavyChart(ask: HistoryQuery) {
     const mean = 21 + Math.sin(at / 9);
     return { atMs: ask.fromMs + at * ask.stepMs, mean, min: mean - 0.2, max: mean + 0.2 };
   });
-  return { ...ask, points };
+  return { ...ask, points, complete: true };
 }
 
 /** The same for all rooms. */
@@ -26,6 +26,7 @@ export const steadyActivity: Reports["activity"] = async (room, [fromMs, toMs]) 
   return {
     room,
     ...whole,
+    complete: true,
     limits: [{ ...whole, co2_ppm: 1_000, too_cold_degc: 19, too_warm_degc: 25 }],
     targets: [{ ...whole, degc: 21 }],
     heating: { on: [start], measured: [whole] },
@@ -35,13 +36,18 @@ export const steadyActivity: Reports["activity"] = async (room, [fromMs, toMs]) 
 };
 
 /** Only the room "cellar" was ever out of range. */
-export const coldCellar: Reports["outOfRange"] = async () => [
-  {
-    room: "cellar",
-    name: "Cellar",
-    bad_air_h: null,
-    too_warm_h: 0.5,
-    too_cold_h: 42,
-    limits_used: { co2_ppm: [1_000], too_warm_degc: [25], too_cold_degc: [19] },
-  },
-];
+export const coldCellar: Reports["outOfRange"] = async ([fromMs, toMs]) => ({
+  from: instant(fromMs),
+  to: instant(toMs),
+  complete: true,
+  rooms: [
+    {
+      room: "cellar",
+      name: "Cellar",
+      bad_air_h: null,
+      too_warm_h: 0.5,
+      too_cold_h: 42,
+      limits_used: { co2_ppm: [1_000], too_warm_degc: [25], too_cold_degc: [19] },
+    },
+  ],
+});

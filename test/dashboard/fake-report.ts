@@ -53,6 +53,7 @@ export function fakeReport(roomCount: number): ReportDocument {
     from: "2026-11-09T00:00:00.000Z",
     to: "2026-11-16T00:00:00.000Z",
     until: "2026-11-16T00:00:00.000Z",
+    complete: true,
     progress: null,
     limits: LIMITS,
     limits_used: LIMITS_USED,

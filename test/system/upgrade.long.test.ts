@@ -1,12 +1,17 @@
-import type { SegmentDocument } from "#office/history/schemas";
-import { assertHasYears, readOwnYears, waitForCatchUp, writeYears } from "../office/history/generated-year.ts";
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import test, { type TestContext } from "node:test";
 import type { AlertDocument, ResolvedAlertDocument, SilenceDocument } from "#office/alerts/schemas";
+import type { SegmentDocument } from "#office/history/schemas";
 import type { MeshDocument, NodeDocument } from "#office/nodes/schemas";
 import { HttpSink } from "../integrations/integrations-sinks.ts";
+import {
+  assertHasYears,
+  readOwnYears,
+  waitForCatchUp,
+  writeYears,
+} from "../office/history/generated-year.ts";
 import { NodeProcess } from "../support/node-process.ts";
 import { RealOffice } from "../support/real-office.ts";
 import { until } from "../support/until.ts";

@@ -1,11 +1,11 @@
 // Lets administrators try out thermostat temperatures or a ventilation rule on a room's past
 // readings. A chart shows when the actuator would have been on.
 
-import { CatchUpNotice } from "../history/catch-up-notice.tsx";
 import { useLayoutEffect, useState } from "preact/hooks";
 import type { ActuatorDocument, RulePreviewDocument } from "#office/control/schemas";
 import type { RoomDocument } from "#office/rooms/schemas";
 import { errorText, send } from "../connection/requests.ts";
+import { CatchUpNotice } from "../history/catch-up-notice.tsx";
 import { SecondaryButton, Select, submitting } from "../parts/controls.tsx";
 import { type Locale, useLocale, useTexts } from "../texts/locale.ts";
 

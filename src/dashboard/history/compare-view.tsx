@@ -2,7 +2,6 @@
 // and lets administrators import past readings.
 
 import "./compare.css";
-import { CatchUpNotice } from "./catch-up-notice.tsx";
 import { useMemo, useState } from "preact/hooks";
 import { ROOM_KINDS, type RoomKind } from "#base/readings/kind";
 import { PERIODS } from "#base/time/period-lengths";
@@ -18,6 +17,7 @@ import { EmptyState, PageTitle } from "../parts/layout.tsx";
 import { lazy } from "../parts/lazy.tsx";
 import { compareNames } from "../texts/format.ts";
 import { useTexts } from "../texts/locale.ts";
+import { CatchUpNotice } from "./catch-up-notice.tsx";
 import { CsvButton } from "./csv-button.tsx";
 import { spanParameters } from "./history.ts";
 import { PeriodChoice, useChartPeriod } from "./period.tsx";

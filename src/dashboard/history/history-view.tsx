@@ -4,7 +4,6 @@
 
 import "uplot/dist/uPlot.min.css";
 import "./chart.css";
-import { CatchUpNotice } from "./catch-up-notice.tsx";
 import { useEffect, useState } from "preact/hooks";
 import { PERIODS } from "#base/time/period-lengths";
 import { setQuery, useQuery, useQueryChoice } from "../browser/address.ts";
@@ -20,6 +19,7 @@ import { Menu, MenuItem } from "../parts/menu.tsx";
 import { compareNames, type ReadingKind, roomName } from "../texts/format.ts";
 import { useTexts } from "../texts/locale.ts";
 import { Bands, useActivity } from "./activity.tsx";
+import { CatchUpNotice } from "./catch-up-notice.tsx";
 import { Chart, type ChartLine, LINES_MAX } from "./chart.tsx";
 import { ChartTable } from "./chart-table.tsx";
 import { useCsvDownload } from "./csv-button.tsx";

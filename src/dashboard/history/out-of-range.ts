@@ -21,13 +21,13 @@ export function useHoursOutOfRange(history: OfficeHistoryDocument) {
   const counted = isTooLong ? [] : COUNTED_LIMITS.filter((limit) => limit.kind === kind);
 
   const path = `/v1/history/out-of-range?${new URLSearchParams({ from, to })}`;
-  const read = useRead<readonly OutOfRangeDocument[]>(path, {
+  const read = useRead<OutOfRangeDocument>(path, {
     isPaused: counted.length === 0,
     keepsPrevious: true,
   });
-  if (counted.length === 0 || read.data?.length === 0) return { read, hoursIn: undefined };
+  if (counted.length === 0 || read.data?.rooms?.length === 0) return { read, hoursIn: undefined };
 
-  const rooms = new Map(read.data?.map((row) => [row.room, row]));
+  const rooms = new Map(read.data?.rooms?.map((row) => [row.room, row]));
   const hoursIn = (room: string) => {
     const known = counted.flatMap(({ figure }) => rooms.get(room)?.[figure] ?? []);
     return known.length === 0 ? undefined : known.reduce((sum, hours) => sum + hours);

@@ -1,7 +1,6 @@
 // The table on the History page. A hundred lines in one chart would be impossible to tell apart, so
 // each room gets its own row with a small chart, called a strip. All strips share one time axis.
 
-import { CatchUpNotice } from "./catch-up-notice.tsx";
 import { useMemo, useState } from "preact/hooks";
 import type { OfficeHistoryDocument } from "#office/history/schemas";
 import { useQueryChoice } from "../browser/address.ts";
@@ -11,6 +10,7 @@ import { type Option, Select } from "../parts/controls.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { compareNames } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
+import { CatchUpNotice } from "./catch-up-notice.tsx";
 import { useHoursOutOfRange } from "./out-of-range.ts";
 import {
   type ComfortRange,

@@ -6,7 +6,6 @@
 import type { HistorySpaceDocument } from "#office/history/schemas";
 import { limitSentences } from "#office/report/shared/limits";
 import "./report.css";
-import { CatchUpNotice } from "../history/catch-up-notice.tsx";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import type { Formats } from "#base/language/formats";
 import { localDate } from "#base/time/week";
@@ -19,6 +18,7 @@ import type { LiveOffice } from "../connection/office.ts";
 import { ReadFailure } from "../connection/read-status.tsx";
 import { useRead } from "../connection/use-read.ts";
 import { floorsOf } from "../floors/floors.tsx";
+import { CatchUpNotice } from "../history/catch-up-notice.tsx";
 import { CsvButton } from "../history/csv-button.tsx";
 import { type Option, SecondaryButton, Segmented, Select } from "../parts/controls.tsx";
 import { Icon, type IconName } from "../parts/icon.tsx";
@@ -58,7 +58,8 @@ export function ReportView({ office, period, floor }: Props) {
   });
   const report = read.data;
   // `office.data` is the fraction of the period that has readings.
-  const isDefaultPeriodEmpty = period === "" && report?.progress === null && report.complete && !report.office.data;
+  const isDefaultPeriodEmpty =
+    period === "" && report?.progress === null && report.complete && !report.office.data;
   useEffect(() => {
     if (isDefaultPeriodEmpty) setDefaultPeriod("this-week");
   }, [isDefaultPeriodEmpty]);

@@ -1,7 +1,6 @@
 // The dashboard's search. A single field finds things by name or address (see find.ts), and answers
 // questions (see ask.ts).
 
-import { lazy } from "../parts/lazy.tsx";
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { DeviceDocument } from "#office/devices/schemas";
 import { Shared, useShared } from "../browser/shared.ts";
@@ -10,13 +9,16 @@ import { ReadFailure } from "../connection/read-status.tsx";
 import { useRead } from "../connection/use-read.ts";
 import { SecondaryButton, SmallButton } from "../parts/controls.tsx";
 import { Icon } from "../parts/icon.tsx";
+import { lazy } from "../parts/lazy.tsx";
 import { sortedHosts } from "../people/hosts.ts";
 import { useProblems } from "../problems/reader-problems.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { QUESTION_LENGTH_MAX, useQuestions } from "./ask.ts";
 import { type Findable, findAll, listFindables } from "./find.ts";
 
-const CatchUpNotice = lazy(async () => (await import("../history/catch-up-notice.tsx")).CatchUpNotice);
+const CatchUpNotice = lazy(
+  async () => (await import("../history/catch-up-notice.tsx")).CatchUpNotice,
+);
 
 /** The number of results that a small laptop shows without scrolling. */
 const SHOWN_MAX = 8;
@@ -80,7 +82,8 @@ function SearchPanel({ office }: { office: LiveOffice }) {
   const [selectedIndex, setSelectedIndex] = useState<number | undefined>(undefined);
   // `complete` fetches suggestions while the user types. A typed command becomes an `offer`, a
   // button that carries it out with `accept`.
-  const { answer, suggestions, link, offer, toRepeat, ask, complete, accept } = useQuestions(locale);
+  const { answer, suggestions, link, offer, toRepeat, ask, complete, accept } =
+    useQuestions(locale);
   const input = useRef<HTMLInputElement>(null);
   const read = useRead<DeviceDocument[]>("/v1/devices");
   const devices = read.data ?? [];

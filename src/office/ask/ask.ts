@@ -5,6 +5,7 @@
 // Answering a question never stores or changes anything. For a request such as "set the lab to 22",
 // the answer only describes the change, which the client can then make.
 
+import { refusalIn } from "#base/problems/refusals";
 import { seconds } from "#feature/fields";
 import { answerActuator, answerSwitch } from "./answers/actuators.ts";
 import { answerEnergy } from "./answers/energy.ts";
@@ -68,6 +69,10 @@ export async function answerQuestion(
     texts.push(phrasing.text("details", { nodes: phrasing.list(nodes), ago: phrasing.ago(ageMs) }));
   }
 
+  // This line comes first, because a chat message may be cut off.
+  const missing = office.explainMissing?.();
+  if (missing !== undefined) texts.unshift(refusalIn(language.name, missing));
+
   const suggestions = isAnswered ? [] : parser.suggest(parsed);
   const [firstLine] = lines;
   const proposedChange = firstLine?.target ?? firstLine?.thermostat ?? firstLine?.alternative;
@@ -82,6 +87,7 @@ export async function answerQuestion(
   return {
     answer: texts.join("\n"),
     intent: intent.type,
+    complete: missing === undefined,
     ...(ageMs !== undefined && { age_s: seconds(ageMs) }),
     ...(sources.length > 0 && { sources }),
     ...(suggestions.length > 0 && { suggestions }),

@@ -3,7 +3,7 @@
 import * as v from "valibot";
 import { KIND_NAMES } from "#base/readings/kind";
 import { PRESETS, THERMOSTAT_MODES } from "#config/shared/thermostat-modes";
-import { described, list, nodeId, optionalField, word } from "#feature/fields";
+import { complete, described, list, nodeId, optionalField, word } from "#feature/fields";
 import { INTENT_NAMES } from "./intent.ts";
 
 const target = v.object({ room: v.string(), kind: word(KIND_NAMES), value: v.number() });
@@ -11,6 +11,7 @@ const target = v.object({ room: v.string(), kind: word(KIND_NAMES), value: v.num
 export const answerSchema = v.object({
   answer: v.string(),
   intent: word(INTENT_NAMES),
+  complete,
   age_s: optionalField(v.number(), "The age of the oldest reading in the answer."),
   switch: v.exactOptional(
     described(

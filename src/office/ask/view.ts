@@ -3,6 +3,7 @@
 
 import type { Audience } from "#base/problems/audience";
 import { seesPeople } from "#base/problems/audience";
+import type { Diagnosis } from "#base/problems/diagnosis";
 import type { Problem } from "#base/problems/problem";
 import type { Millis } from "#base/time/time";
 import { isShownTo } from "../alerts/visibility.ts";
@@ -11,6 +12,7 @@ import type { ActuatorView } from "../control/actuator-views.ts";
 import type { Actuators } from "../control/actuators.ts";
 import type { ChartPoint, HistoryQuery, Span } from "../history/charts.ts";
 import type { History } from "../history/history.ts";
+import { explainIncomplete } from "../history/shared/incomplete.ts";
 import { hostFor } from "../network/privacy.ts";
 import type { HostDocument, SubnetDocument } from "../network/schemas.ts";
 import type { NodeView } from "../nodes/node-views.ts";
@@ -82,6 +84,8 @@ export interface AskView {
   readonly roomsWith: History["roomsWith"];
   /** Returns the past readings of a room. */
   readonly chart: (query: HistoryQuery) => Promise<readonly ChartPoint[]>;
+  /** Explains why the history that has been read through this view was incomplete, if it was. */
+  explainMissing?(): Diagnosis | undefined;
 }
 
 /** The parts of the office's current state that questions need. */
@@ -104,7 +108,7 @@ interface OfficeReader {
 export interface AskServices {
   readonly office: OfficeReader;
   readonly people: Pick<People, "list">;
-  readonly history: Pick<History, "roomsWith" | "chart">;
+  readonly history: Pick<History, "roomsWith" | "chart" | "isFetching" | "prepareToRead" | "space">;
   readonly actuators: Pick<Actuators, "all">;
   readonly thermostats: Pick<Thermostats, "all">;
 }
@@ -152,9 +156,34 @@ export function askView(
       ),
     ),
     audience,
-    report: office.report,
-    roomsWith: (kind) => history.roomsWith(kind),
-    chart: async (query) => (await history.chart(query)).points,
+    ...trackHistory({ office, history }),
+  };
+}
+
+/** Returns a view's functions for reading the past, which remember if any readings were missing. */
+function trackHistory({
+  office,
+  history,
+}: Pick<AskServices, "office" | "history">): Pick<
+  AskView,
+  "report" | "roomsWith" | "chart" | "explainMissing"
+> {
+  let isComplete = true;
+  return {
+    async report(span) {
+      if (!(await history.prepareToRead(span))) isComplete = false;
+      return office.report(span);
+    },
+    roomsWith(kind) {
+      if (history.isFetching()) isComplete = false;
+      return history.roomsWith(kind);
+    },
+    async chart(query) {
+      const { complete, points } = await history.chart(query);
+      if (!complete) isComplete = false;
+      return points;
+    },
+    explainMissing: () => (isComplete ? undefined : explainIncomplete(history.space())),
   };
 }
 

@@ -89,7 +89,9 @@ export async function replay(
   let standings: readonly (Standing | null)[] = [];
   const occupancyAt = pastOccupancy(halfLifeMs);
 
-  for await (const steps of use(historyFeature).finest(subjects, [fromMs, toMs])) {
+  const history = use(historyFeature);
+  const complete = await history.prepareToRead([fromMs, toMs]);
+  for await (const steps of history.finest(subjects, [fromMs, toMs])) {
     for (const { atMs, stepMs, points } of steps) {
       const motion = points[0]?.max;
       const value = points[1]?.mean;
@@ -152,6 +154,7 @@ export async function replay(
     from: instant(fromMs),
     to: instant(toMs),
     step_s: seconds(pointMs),
+    complete,
     on_s: seconds(totals.onMs),
     starts: totals.starts,
     empty_s: totals.hasMotion ? seconds(totals.emptyMs) : null,

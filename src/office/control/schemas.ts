@@ -6,6 +6,7 @@ import type { Switched } from "#base/readings/actuator";
 import { ACTUATOR_KINDS, UNIT_MODES } from "#base/readings/actuator";
 import { DURATION_PATTERN } from "#base/time/duration";
 import {
+  complete,
   described,
   kind,
   list,
@@ -159,6 +160,7 @@ export const rulePreviewSchema = v.object({
     "The interval between the points. The totals are calculated from the most detailed " +
       "history available.",
   ),
+  complete,
   on_s: described(v.number(), "How long the device would have been on."),
   starts: described(v.number(), "How many times the device would have started."),
   empty_s: described(

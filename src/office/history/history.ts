@@ -236,6 +236,12 @@ export class History implements Service {
     return this.catchUp.openHours.fillBefore(toMs, origins);
   }
 
+  /** Calls `fetchOpenHours`, and then returns whether the period is complete. */
+  async prepareToRead([fromMs, toMs]: Span): Promise<boolean> {
+    await this.fetchOpenHours({ toMs });
+    return this.isComplete([fromMs, toMs]);
+  }
+
   /** Returns a chart of the readings that this Pi has. */
   async chart(query: HistoryQuery): Promise<HistoryView> {
     this.recorder.load();

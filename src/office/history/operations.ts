@@ -278,6 +278,6 @@ function formatStep(stepMs: Millis): string {
 }
 
 function historyDocument(view: HistoryView): HistoryDocument {
-  const { room, device, points } = view;
-  return { room, device, ...axisDocument(view), points: points.map(pointDocument) };
+  const { room, device, complete, points } = view;
+  return { room, device, ...axisDocument(view), complete, points: points.map(pointDocument) };
 }

@@ -4,6 +4,7 @@ import * as v from "valibot";
 import { SUMMARY_S_MAX } from "#base/readings/files/points";
 import { DAY_MS, SECOND_MS } from "#base/time/time";
 import {
+  complete,
   described,
   finite,
   kind,
@@ -34,6 +35,7 @@ export const historySchema = v.object({
   unit,
   from: time,
   to: time,
+  complete,
   step_s: v.pipe(v.number(), v.minValue(0.001)),
   points: described(
     list(v.tuple([time, v.number(), v.number(), v.number()])),
@@ -52,11 +54,6 @@ const comfort = optionalField(
 /** One kind of reading of all rooms over time. */
 export const officeHistorySchema = v.object({
   ...v.omit(historySchema, ["room", "device", "points"]).entries,
-  complete: described(
-    v.boolean(),
-    "False while this Pi is still fetching readings from other Pis. In that case, repeat the " +
-      "request later.",
-  ),
   rooms: described(
     list(v.object({ ...roomFields, comfort, points: historySchema.entries.points })),
     "The rooms that have readings in this period.",

@@ -40,6 +40,7 @@ export async function activityOf(
 ): Promise<ActivityDocument> {
   const [fromMs, toMs] = span;
   const isShort = toMs - fromMs <= ACTIVITY_DAYS_MAX * DAY_MS;
+  const complete = !isShort || (await sources.context.use(historyFeature).prepareToRead(span));
   const { flags, targets } = isShort ? await readMinutes(sources, room, span) : NO_ACTIVITY;
 
   // Lists when something was measured, and when it was on. Returns null if it was never measured.
@@ -59,6 +60,7 @@ export async function activityOf(
     room,
     from: instant(fromMs),
     to: instant(toMs),
+    complete,
     limits: splitBySettings(sources, room, span)
       .flatMap((part) => part.terms.during("limits", room, part.span))
       .map(({ span, value }) => ({ ...periodDocument(span), ...value })),
@@ -84,8 +86,7 @@ function splitBySettings({ context, terms }: Sources, room: string, [fromMs, toM
 
 /** Reads the flags and targets one UTC day at a time, so that other work can run in between. */
 async function readMinutes({ context, terms, cache }: Sources, room: string, [fromMs, toMs]: Span) {
-  const history = context.use(historyFeature);
-  const { days, imports } = history;
+  const { days, imports } = context.use(historyFeature);
   // Read the Pis' own history, and fill its gaps with readings that were imported from files.
   const charts: DaySources["charts"] = {
     excluded: days.charts.excluded,
@@ -96,7 +97,6 @@ async function readMinutes({ context, terms, cache }: Sources, room: string, [fr
   const series = [...days.series(), ...imports.charts.listSeries()].filter(
     (name) => name.room === room,
   );
-  await history.fetchOpenHours({ toMs });
 
   const flags: Stretch<number>[] = [];
   const targets: Stretch<number>[] = [];

@@ -7,15 +7,9 @@ import { type Degrees, fromCelsius } from "#base/language/degrees";
 import { textCell } from "#base/text/csv-cell";
 import { MINUTE_MS } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
-import {
-  described,
-  list,
-  optionalField,
-  temperatureUnitParameter,
-  textParameter,
-} from "#feature/fields";
+import { described, optionalField, temperatureUnitParameter, textParameter } from "#feature/fields";
 import { type Encoded, type Operation, operation } from "#feature/operation";
-import { PLACE_ANSWERS, placeFilter, placeParameters } from "#feature/place-filter";
+import { PLACE_ANSWERS, placeParameters } from "#feature/place-filter";
 import type { Span } from "../history/charts.ts";
 import { csvFormat, wantsCsv } from "../history/csv-format.ts";
 import { csvFile } from "../history/documents.ts";
@@ -64,13 +58,14 @@ export const reportOperations: readonly Operation<Reports>[] = [
     at: "GET /v1/history/out-of-range",
     isCostly: true,
     summary: "Get the hours that each room spent outside its comfort range, as in the report",
-    query: spanQuery,
-    returns: list(outOfRangeSchema),
-    filters: [placeFilter],
+    query: v.strictObject({ ...spanQuery.entries, ...placeParameters }),
+    returns: outOfRangeSchema,
     answers: {
+      ...PLACE_ANSWERS,
       400: `The period is invalid, or longer than ${ACTIVITY_DAYS_MAX} days.`,
     },
-    run: ({ query, context }, reports) => reports.outOfRange(parseMinuteSpan(query, context)),
+    run: ({ query: { from, to, ...place }, context }, reports) =>
+      reports.outOfRange(parseMinuteSpan({ from, to }, context), place),
   }),
   operation({
     at: "GET /v1/report",

@@ -18,6 +18,7 @@ import { Refused } from "#feature/operation";
 import { selectRooms } from "#feature/place-filter";
 import { compareTexts } from "#mesh/protocol/crdt/lattice";
 import type { Span } from "../history/charts.ts";
+import { historyFeature } from "../history/feature.ts";
 import { officeWallMs } from "../nodes/office-clock.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { labelOf } from "../rooms/identity/namesakes.ts";
@@ -112,6 +113,7 @@ export class ReportJob {
       from: instant(fromMs),
       to: instant(toMs),
       until: instant(untilMs),
+      complete: context.use(historyFeature).isComplete([fromMs, untilMs]),
       progress: 0,
       limits: terms.before("limits", OFFICE, toMs),
       limits_used: mergeLimits([]),
@@ -156,6 +158,10 @@ export class ReportJob {
       summarisedUntilMs,
     }: Record<"fromMs" | "untilMs" | "summarisedUntilMs", Millis>,
   ): Promise<void> {
+    const history = this.context.use(historyFeature);
+    const wasComplete = await history.prepareToRead([fromMs, untilMs]);
+    this.document = { ...this.document, complete: wasComplete };
+
     const currentRooms = new Map(knownRooms.map((view) => [view.room, view]));
     const roomsByKey = new Map<string, Room>();
     const roomTallies = new Map<Room, Tally>();
@@ -265,6 +271,7 @@ export class ReportJob {
     const floors = groupBy(rooms, ([{ building = "", floor = "" }]) => `${building}\n${floor}`);
     this.document = {
       ...this.document,
+      complete: wasComplete && history.isComplete([fromMs, untilMs]),
       progress: null,
       limits: lastLimits(OFFICE, isMeasured ? "measured" : "imported"),
       limits_used: mergeLimits(rows.map(({ limits_used }) => limits_used)),

@@ -2,14 +2,17 @@
 // summarises past days in the background, before their per-minute readings are deleted.
 
 import { Formats } from "#base/language/formats";
+import { refusalIn } from "#base/problems/refusals";
 import type { Service } from "#base/service";
 import { atMost } from "#base/time/deadline";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
-import type { FeatureContext } from "#feature/feature";
+import type { FeatureContext, PlaceQuery } from "#feature/feature";
+import { instant } from "#feature/fields";
 import { Refused } from "#feature/operation";
 import type { Span } from "../history/charts.ts";
 import { historyFeature } from "../history/feature.ts";
 import { REPORT_DAYS } from "../history/storage/tiers.ts";
+import { explainIncomplete } from "../history/shared/incomplete.ts";
 import { exclusionTable, importTable } from "../history/tables.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { activityOf } from "./activity.ts";
@@ -121,23 +124,27 @@ export class Reports implements Service {
    * Returns how long each room was outside its comfort range in a span of whole minutes. The result
    * is empty if the span begins in the future. Throws `Refused`, for example if it is too long.
    */
-  async outOfRange(span: Span): Promise<readonly schemas.OutOfRangeDocument[]> {
+  async outOfRange(span: Span, place: PlaceQuery): Promise<schemas.OutOfRangeDocument> {
     const [fromMs, toMs] = span;
     if (toMs - fromMs > ACTIVITY_DAYS_MAX * DAY_MS) {
       throw new Refused(400, `Choose a period that is shorter than ${ACTIVITY_DAYS_MAX} days.`);
     }
 
-    if (fromMs > this.context.clock.wallMs()) return [];
+    const period = { from: instant(fromMs), to: instant(toMs) };
+    if (fromMs > this.context.clock.wallMs()) return { ...period, complete: true, rooms: [] };
 
-    const { rooms } = await this.complete({ span });
-    return rooms.map(({ room, name, bad_air_h, too_warm_h, too_cold_h, limits_used }) => ({
-      room,
-      name,
-      bad_air_h,
-      too_warm_h,
-      too_cold_h,
-      limits_used,
-    }));
+    const report = await this.complete({ ...place, span });
+    const rooms = report.rooms.map(
+      ({ room, name, bad_air_h, too_warm_h, too_cold_h, limits_used }) => ({
+        room,
+        name,
+        bad_air_h,
+        too_warm_h,
+        too_cold_h,
+        limits_used,
+      }),
+    );
+    return { ...period, complete: report.complete, rooms };
   }
 
   /** Returns a room's past targets and comfort range, and when it was heated, cooled and in use. */
@@ -166,17 +173,22 @@ export class Reports implements Service {
     const formats = new Formats(language, locale);
     const limits = limitSentences(job.document.rooms, { formats, degrees });
     const temperatures = temperatureLines(job.document.rooms, formats, degrees);
-    return [reportSummary(job.document, formats), ...limits, ...temperatures].join("\n");
+    const text = [reportSummary(job.document, formats), ...limits, ...temperatures].join("\n");
+    if (job.document.complete) return text;
+
+    const why = explainIncomplete(this.context.use(historyFeature).space());
+    return `${refusalIn(language, why)}\n${text}`;
   }
 
   /**
-   * Returns the key of a job. It includes the exclusions and imports, so that a job that began
-   * before they changed doesn't answer later callers.
+   * Returns the key of a job. It includes the exclusions, the imports and the state of the
+   * catch-up, so that a job that began before they changed doesn't answer later callers.
    */
   private keyOf(query: ReportQuery): string {
     const exclusions = exclusionTable.rows(this.context.replica).map(({ key }) => key);
     const imports = importTable.rows(this.context.replica).map(({ key }) => key);
-    return JSON.stringify([query, exclusions, imports]);
+    const isFetching = this.context.use(historyFeature).isFetching();
+    return JSON.stringify([query, exclusions, imports, isFetching]);
   }
 
   /** Callers with the same query share one job. */

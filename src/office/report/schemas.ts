@@ -1,7 +1,7 @@
 // The API documents of the report, and of the activity that is drawn behind a room's chart.
 
 import * as v from "valibot";
-import { described, list, roomFields, time, wholeNumber, word } from "#feature/fields";
+import { complete, described, list, roomFields, time, wholeNumber, word } from "#feature/fields";
 import { FINDING_TYPES } from "./shared/findings.ts";
 
 /** A number in the report, which is null if no sensor measured it. Fractions range from 0 to 1. */
@@ -81,6 +81,7 @@ const activePeriods = (description: string) =>
 export const activitySchema = v.object({
   room: v.string(),
   ...period,
+  complete,
   limits: described(
     list(v.object({ ...period, ...reportLimitsSchema.entries })),
     "The comfort range that applied at each point in time.",
@@ -96,13 +97,19 @@ export const activitySchema = v.object({
 });
 export type ActivityDocument = v.InferOutput<typeof activitySchema>;
 
-/** The figures of the report that say how long a room was outside its comfort range. */
+/** The figures of the report that say how long each room was outside its comfort range. */
 export const outOfRangeSchema = v.object({
-  ...roomFields,
-  bad_air_h: figures.bad_air_h,
-  too_warm_h: figures.too_warm_h,
-  too_cold_h: figures.too_cold_h,
-  limits_used: limitsUsed,
+  ...period,
+  complete,
+  rooms: list(
+    v.object({
+      ...roomFields,
+      bad_air_h: figures.bad_air_h,
+      too_warm_h: figures.too_warm_h,
+      too_cold_h: figures.too_cold_h,
+      limits_used: limitsUsed,
+    }),
+  ),
 });
 export type OutOfRangeDocument = v.InferOutput<typeof outOfRangeSchema>;
 
@@ -130,6 +137,7 @@ export const reportSchema = v.object({
     "The time up to which the report has data. It is earlier than `to` if the period isn't " +
       "over yet.",
   ),
+  complete,
   progress: described(
     v.nullable(v.number()),
     "The progress from 0 to 1 while the report is being generated, or null when it is ready. " +

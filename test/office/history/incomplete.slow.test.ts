@@ -91,7 +91,12 @@ test("an answer from the history is complete, or says that it isn't", async (con
   await context.test("the commands say so", async () => {
     const { port } = await serve(context, { pi });
     const { bearer } = await pi.createToken({ name: "Commands", role: "admin" });
-    const commands = ["history lab temperature", "history temperature", "report", "PREVIEW"];
+    const commands = [
+      "history lab temperature",
+      "history temperature",
+      "report",
+      "actuators preview-thermostat lab --from -2h",
+    ];
     for (const command of commands) {
       const words = [...command.split(" "), "--node", `http://127.0.0.1:${port}`];
       const running = run(words, { WATERCOOLER_TOKEN: bearer });
@@ -104,10 +109,13 @@ test("an answer from the history is complete, or says that it isn't", async (con
     }
   });
 
-  await context.test("readings that the Pi can't get are explained without a progress", async () => {
-    gap = "GAP";
-    assert.match(await summarise(), /the Pis that have them are offline/);
-  });
+  await context.test(
+    "readings that the Pi can't get are explained without a progress",
+    async () => {
+      gap = "unavailable";
+      assert.match(await summarise(), /the Pis that have them are offline/);
+    },
+  );
 
   await context.test("no answer stays incomplete after the Pi has caught up", async () => {
     gap = undefined;

@@ -2,7 +2,13 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { RealOffice } from "../../support/real-office.ts";
 import { until } from "../../support/until.ts";
-import { assertHasYears, readOwnYears, readYear, waitForCatchUp, writeYears } from "./generated-year.ts";
+import {
+  assertHasYears,
+  readOwnYears,
+  readYear,
+  waitForCatchUp,
+  writeYears,
+} from "./generated-year.ts";
 
 const SIZE = 6;
 

@@ -40,7 +40,7 @@ for (const { kind, side, limit, figure } of COUNTED_LIMITS) {
     const assertHours = async (period: string, when: string, hours: number, limits: number[]) => {
       const report = await reportOf(pi, period);
       const span = [Date.parse(report.from), Date.parse(report.to)] as const;
-      const [history] = await office.wait(pi.use(reportFeature).outOfRange(span));
+      const [history] = (await office.wait(pi.use(reportFeature).outOfRange(span, {}))).rooms;
       limits.sort((left, right) => left - right);
       for (const row of [report.rooms[0], history]) {
         assert.deepEqual([row?.[figure], row?.limits_used[limit]], [hours, limits]);

@@ -73,9 +73,9 @@ async function troublesIn(context: TestContext, scene: Scene): Promise<string> {
   const ask = async (question: string) =>
     (await office.wait(pi.call<AnswerDocument>(`GET /v1/ask?q=${encodeURI(question)}`))).answer;
   const room = await pi.call<RoomDocument>("GET /v1/rooms/lab");
-  const [history] = await office.wait(
-    pi.call<OutOfRangeDocument[]>("GET /v1/history/out-of-range"),
-  );
+  const {
+    rooms: [history],
+  } = await office.wait(pi.call<OutOfRangeDocument>("GET /v1/history/out-of-range"));
   const [row] = (await reportOf(pi, "this-week")).rooms;
 
   const found: string[] = [];

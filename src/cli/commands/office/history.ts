@@ -1,6 +1,5 @@
 // The command that shows past readings as a chart, a table, CSV or JSON.
 
-import { warnIfIncomplete } from "../../incomplete.ts";
 import { EXIT, ExitError } from "#base/exit";
 import type { Degrees } from "#base/language/degrees";
 import { isKind } from "#base/readings/kind";
@@ -22,6 +21,7 @@ import {
   fromOption,
 } from "../../filters.ts";
 import { kindText, localClock, localDate, localTime, quantity } from "../../format.ts";
+import { warnIfIncomplete } from "../../incomplete.ts";
 import { apiCommand, type CommandFile, parseSeconds } from "../../options.ts";
 import { resolveTypedRoom, roomNames } from "../../room-names.ts";
 import { deviceNames, recordedDeviceId } from "../devices/lookup.ts";

@@ -1,6 +1,5 @@
 // The subcommands that preview a rule or a thermostat by replaying a room's past readings.
 
-import { warnIfIncomplete } from "../../incomplete.ts";
 import { parse } from "yaml";
 import { EXIT, ExitError } from "#base/exit";
 import type { Degrees } from "#base/language/degrees";
@@ -9,6 +8,7 @@ import { type RulePreviewDocument, rulePreviewSchema } from "#office/control/sch
 import { chartWidth, downsample, labelledChart } from "../../chart.ts";
 import type { Cli } from "../../cli.ts";
 import { duration, localDate, quantity } from "../../format.ts";
+import { warnIfIncomplete } from "../../incomplete.ts";
 import { resolveTypedRoom, roomNames } from "../../room-names.ts";
 import { fetchThermostat, parseTemperature } from "./thermostats.ts";
 

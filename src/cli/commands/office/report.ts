@@ -7,6 +7,7 @@ import { limitSentences } from "#office/report/shared/limits";
 import type { Cli } from "../../cli.ts";
 import { addPlaceFilters, applyFilters, type Filters } from "../../filters.ts";
 import { quantity, terminalFormats } from "../../format.ts";
+import { warnIfIncomplete } from "../../incomplete.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
 
 export const commands = {
@@ -62,7 +63,7 @@ async function report(cli: Cli, period: string, { csv, ...filters }: Filters & {
   else if (cli.json) cli.printJson(document);
   else cli.stdout(await reportText(document, cli));
 
-  if (period === "last-week" && !document.office.data && !csv && !cli.json) {
+  if (period === "last-week" && document.complete && !document.office.data && !csv && !cli.json) {
     cli.stderr(
       "There are no readings for last week. If your office is new, " +
         'try "watercooler report this-week".\n',
@@ -71,6 +72,8 @@ async function report(cli: Cli, period: string, { csv, ...filters }: Filters & {
 }
 
 async function reportText(document: ReportDocument, cli: Cli): Promise<string> {
+  await warnIfIncomplete(cli, document);
+
   const { rooms, floors, office } = document;
   const floorRows = floors.map(({ building, floor, ...row }) => ({
     ...row,
