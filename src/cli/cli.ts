@@ -33,10 +33,6 @@ export interface Cli extends CliDeps {
   degrees(): Promise<Degrees>;
 }
 
-const INCOMPLETE_FILE =
-  "Some readings are missing from this file. Either only an offline Pi has them, or this Pi has " +
-  "no space for them.\n";
-
 export function cliOf(deps: CliDeps, options: NodeApiOptions): Cli {
   let client: NodeClient | undefined;
   const cli: Cli = {
@@ -54,7 +50,10 @@ export function cliOf(deps: CliDeps, options: NodeApiOptions): Cli {
         deps.stdout(lines);
         await deps.flushStdout();
       }
-      if (!isComplete) deps.stderr(INCOMPLETE_FILE);
+      if (isComplete) return;
+
+      const { refusal } = await import("#base/problems/refusals");
+      deps.stderr(`${refusal("history-missing").text}\n`);
     },
     printJson: (document) => deps.stdout(`${visibleJson(document, 2)}\n`),
     report: (document, text) => (cli.json ? cli.printJson(document) : cli.stdout(text)),

@@ -9,7 +9,9 @@ import { serveKitchen } from "./served-office.ts";
 import { browser } from "./shared-browser.ts";
 import { openPage } from "./six-rooms.ts";
 
-test("each view of the past shows a Pi's progress until it has caught up", { skip }, async (context) => {
+test("each view of the past shows a Pi's progress until it has caught up", {
+  skip,
+}, async (context) => {
   const { port, pi } = await serveKitchen(context);
   const history = pi.use(historyFeature);
   let complete = false;
@@ -25,7 +27,9 @@ test("each view of the past shows a Pi's progress until it has caught up", { ski
   });
 
   const { page, problems } = await openPage(browser, context, port);
-  await page.route(/\/v1\/report\?/, (route) => route.fulfill({ json: { ...fakeReport(3), complete } }));
+  await page.route(/\/v1\/report\?/, (route) =>
+    route.fulfill({ json: { ...fakeReport(3), complete } }),
+  );
   const open = (path: string) => page.goto(`http://127.0.0.1:${port}/#/${path}`);
   const views = {
     room: () => open("room/kitchen"),

@@ -1,7 +1,6 @@
 // The rules that the CSV files of the history and of reports share.
 
 import type { Degrees } from "#base/language/degrees";
-import { refusal } from "#base/problems/refusals";
 import { MINUTE_MS, type Millis } from "#base/time/time";
 import { localDate } from "#base/time/week";
 import type { Caller } from "#feature/caller";
@@ -11,6 +10,7 @@ import { settingsFeature } from "../settings/feature.ts";
 import { officeWeek } from "../settings/week.ts";
 import type { Span } from "./charts.ts";
 import type { History } from "./history.ts";
+import { explainIncomplete } from "./shared/incomplete.ts";
 
 export interface CsvFormat {
   readonly zone: string;
@@ -49,8 +49,5 @@ export function csvTime(wallMs: Millis, { zone }: CsvFormat): string {
  * no way to say that it is incomplete.
  */
 export function refuseWhileFetching(history: History, span: Span): void {
-  if (!history.isFetching(span)) return;
-
-  const percent = Math.floor(100 * (history.progress() ?? 0));
-  throw new Refused(503, refusal("history-fetching", { percent }));
+  if (history.isFetching(span)) throw new Refused(503, explainIncomplete(history.space()));
 }

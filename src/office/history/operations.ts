@@ -117,7 +117,8 @@ export const historyOperations: readonly Operation<History>[] = [
       const room = query.room && presentOrFormerRoom(query.room, context.use(roomsFeature));
       const historyQuery = { ...parsed, room };
       const rooms = history.roomsWith(historyQuery);
-      if (rooms.length === 0) checkExists(historyQuery, context);
+      // A Pi that is catching up may not know the room or device yet.
+      if (rooms.length === 0 && !history.isFetching()) checkExists(historyQuery, context);
 
       if (!wantsCsv(caller)) return historyDocument(await history.chart(historyQuery));
       const format = csvFormat(context, query.temperature_unit);

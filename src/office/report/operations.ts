@@ -11,8 +11,9 @@ import { described, optionalField, temperatureUnitParameter, textParameter } fro
 import { type Encoded, type Operation, operation } from "#feature/operation";
 import { PLACE_ANSWERS, placeParameters } from "#feature/place-filter";
 import type { Span } from "../history/charts.ts";
-import { csvFormat, wantsCsv } from "../history/csv-format.ts";
+import { csvFormat, refuseWhileFetching, wantsCsv } from "../history/csv-format.ts";
 import { csvFile } from "../history/documents.ts";
+import { historyFeature } from "../history/feature.ts";
 import { chartPeriodFields, DEFAULT_SPAN_MS } from "../history/operations.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { knownRoom } from "../rooms/room-of-request.ts";
@@ -75,14 +76,21 @@ export const reportOperations: readonly Operation<Reports>[] = [
     returns: reportSchema,
     offersCsv: true,
     answers: {
-      200: "The report. With `Accept: text/csv`, the response waits until the report is complete.",
+      200: "The report. With `Accept: text/csv`, the response waits until the report is ready.",
       ...PLACE_ANSWERS,
+      503: "The CSV file would be incomplete, because this Pi is still fetching readings.",
     },
     run: async ({ query: { temperature_unit, ...reportQuery }, caller, context }, reports) => {
       // `soFar` only waits briefly, and returns the progress if the report isn't ready by then.
       if (!wantsCsv(caller)) return reports.soFar(reportQuery);
 
       const { degrees } = csvFormat(context, temperature_unit);
+      const report = await reports.complete(reportQuery);
+      if (report.complete) return formatCsv(report, degrees);
+
+      const span = [Date.parse(report.from), Date.parse(report.until)] as const;
+      refuseWhileFetching(context.use(historyFeature), span);
+      // The last readings may have arrived while the report was being computed.
       return formatCsv(await reports.complete(reportQuery), degrees);
     },
   }),
@@ -98,7 +106,10 @@ function parseMinuteSpan(period: PeriodQuery, context: FeatureContext): Span {
  * Formats a report as CSV (RFC 4180), with one row for the office, each floor and each room.
  * Unknown values are left empty.
  */
-function formatCsv({ period, office, floors, rooms }: ReportDocument, degrees: Degrees): Encoded {
+function formatCsv(
+  { period, complete, office, floors, rooms }: ReportDocument,
+  degrees: Degrees,
+): Encoded {
   const figures = Object.keys(office).filter((key) => key !== "heat_map");
   const columns = ["period", "level", "building", "floor", "room", "name", ...figures];
   const rows = Object.entries({ office: [office], floor: floors, room: rooms }).flatMap(
@@ -126,5 +137,7 @@ function formatCsv({ period, office, floors, rooms }: ReportDocument, degrees: D
       string: (value, { header }) => (header ? value : textCell(value)),
     },
   });
-  return csvFile(`report-${period}`, text);
+  return csvFile(`report-${period}`, text, {
+    headers: { "Watercooler-Complete": String(complete) },
+  });
 }

@@ -18,5 +18,5 @@ const NEARLY_DONE = 0.99;
 export function explainIncomplete({ complete, progress }: CatchUpState): CodedDiagnosis {
   if (progress === null && !complete) return refusal("history-missing");
 
-  return refusal("history-fetching", { percent: Math.floor(100 * (progress ?? NEARLY_DONE)) });
+  return refusal("history-fetching", { percent: Math.round(100 * (progress ?? NEARLY_DONE)) });
 }
