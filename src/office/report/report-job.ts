@@ -158,9 +158,9 @@ export class ReportJob {
       summarisedUntilMs,
     }: Record<"fromMs" | "untilMs" | "summarisedUntilMs", Millis>,
   ): Promise<void> {
-    const history = this.context.use(historyFeature);
-    const wasComplete = await history.prepareToRead([fromMs, untilMs]);
-    this.document = { ...this.document, complete: wasComplete };
+    // Readings that arrive during the job may come too late for it, so its start decides.
+    const complete = await this.context.use(historyFeature).prepareToRead([fromMs, untilMs]);
+    this.document = { ...this.document, complete };
 
     const currentRooms = new Map(knownRooms.map((view) => [view.room, view]));
     const roomsByKey = new Map<string, Room>();
@@ -271,7 +271,6 @@ export class ReportJob {
     const floors = groupBy(rooms, ([{ building = "", floor = "" }]) => `${building}\n${floor}`);
     this.document = {
       ...this.document,
-      complete: wasComplete && history.isComplete([fromMs, untilMs]),
       progress: null,
       limits: lastLimits(OFFICE, isMeasured ? "measured" : "imported"),
       limits_used: mergeLimits(rows.map(({ limits_used }) => limits_used)),
