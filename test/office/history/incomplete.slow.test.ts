@@ -3,13 +3,13 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
-import { MINUTE_MS } from "#base/time/time";
 import type { AnswerDocument } from "#office/ask/schemas";
 import { Charts } from "#office/history/charts";
 import { CatchUp } from "#office/history/exchange/catch-up";
 import { Inventory } from "#office/history/exchange/inventory";
 import { DayCache } from "#office/report/day-cache";
 import { reportFeature } from "#office/report/feature";
+import { Reports } from "#office/report/reports";
 import { OPERATIONS } from "../../api/declared-operations.ts";
 import { plantOffice, REQUESTS, walk } from "../../api/visitor-walk.ts";
 import { serve } from "../../support/api-harness.ts";
@@ -56,8 +56,9 @@ async function callReaders(context: TestContext, pi: MemoryPi) {
 }
 
 test("an answer from the history is complete, or says that it isn't", async (context) => {
+  // Summaries that are prepared in the background would look like the reads of a request.
+  context.mock.method(Object(Reports.prototype), "prepare", async () => {});
   const pi = await plantOffice(context);
-  await pi.office.run(2 * MINUTE_MS);
   let gap: ReturnType<CatchUp["findGap"]> = "fetching";
   context.mock.method(CatchUp.prototype, "findGap", () => gap);
   context.mock.method(Inventory.prototype, "settledShare", () => 0.435);
