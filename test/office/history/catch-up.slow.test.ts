@@ -10,7 +10,7 @@ import { historyFeature } from "#office/history/feature";
 import { bucketOf } from "#office/history/storage/bucket";
 import { SqliteHistory } from "#office/history/storage/file-sqlite";
 import { historyTable, olderHistoryTable } from "#office/history/tables";
-import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
+import type { MemoryOffice, MemoryPi } from "../../support/memory-office.ts";
 import { remove, TrustedOffice } from "../../trust/trusted-office.ts";
 
 const historyOf = (pi: MemoryPi) => pi.use(historyFeature);
@@ -37,8 +37,9 @@ async function addPast(pi: MemoryPi, days: number): Promise<void> {
 }
 
 async function labWithPast(t: TestContext, days: number) {
-  const office = new MemoryOffice(t);
-  const lab = await office.add("lab-pi", "lab");
+  // Only a trusted office uses SHA-256, as the generated history does.
+  const office = new TrustedOffice(t);
+  const lab = await office.first();
   await addPast(lab, days);
   return { office, lab };
 }
@@ -55,7 +56,7 @@ async function chart(pi: MemoryPi, days: number) {
 test("a new Pi fetches the newest hourly values first, and each span only once", async (t) => {
   const { office, lab } = await labWithPast(t, 100);
   const { mock } = t.mock.method(HistoryRequests.prototype, "send");
-  const hall = await office.add("hall-pi", "hall");
+  const hall = await office.admit(lab, "hall");
   await run(office, 30 * SECOND_MS);
   assert.deepEqual(await chart(hall, 100), [100, true]);
   assert.deepEqual(olderHistoryTable.rows(lab.context.replica), []);
@@ -93,7 +94,7 @@ test("a longer retention reaches a new Pi, even after the measuring Pi was remov
 test("history that only an offline Pi has is missing, and arrives when that Pi returns", async (t) => {
   const { office, lab } = await labWithPast(t, 20);
   t.mock.method(lab.context.mesh, "sendDirectMessage", () => {});
-  const hall = await office.add("hall-pi", "hall");
+  const hall = await office.admit(lab, "hall");
   await run(office, 10 * SECOND_MS);
   await lab.stop();
   assert.equal(historyOf(hall).progress(), 0);
@@ -109,24 +110,24 @@ test("history that only an offline Pi has is missing, and arrives when that Pi r
 
 test("history is found on a Pi that isn't a neighbour, while the measuring Pi is dead", async (t) => {
   const { office, lab } = await labWithPast(t, 20);
-  for (let number = 0; number < 9; number++) await office.add(`pi-${number}`, "hall");
+  for (let number = 0; number < 9; number++) await office.admit(lab, `pi-${number}`);
   await run(office, 30 * SECOND_MS);
   lab.kill();
 
-  const late = await office.add("late-pi", "attic");
   const { send } = HistoryRequests.prototype;
   function denyIfNeighbour(this: HistoryRequests, ...[peer, request]: Parameters<typeof send>) {
-    const isNeighbour = late.context.overlay.membership.views.active.has(peer.id);
+    const isNeighbour = office.pis.at(-1)?.context.overlay.membership.views.active.has(peer.id);
     return send.call(this, peer, isNeighbour ? { ...request, startMs: 0 } : request);
   }
   t.mock.method(HistoryRequests.prototype, "send", denyIfNeighbour);
+  const late = await office.admit(office.pis[1] as MemoryPi, "late");
   await run(office, MINUTE_MS);
   assert.deepEqual(await chart(late, 20), [20, true]);
 });
 
 test("hours that every Pi has lost don't leave the history incomplete", async (t) => {
   const { office, lab } = await labWithPast(t, 3);
-  const hall = await office.add("hall-pi", "hall");
+  const hall = await office.admit(lab, "hall");
   const lost = [1, 2].map((hours) => ({
     startMs: todayOf(lab) - hours * HOUR_MS,
     hash: new Uint8Array(32),
@@ -141,7 +142,7 @@ test("hours that every Pi has lost don't leave the history incomplete", async (t
 
 test("the history stays complete while an hour and a day end", async (t) => {
   const { office, lab } = await labWithPast(t, 3);
-  const hall = await office.add("hall-pi", "hall");
+  const hall = await office.admit(lab, "hall");
   await run(office, 20 * SECOND_MS);
   const stepMs = todayOf(lab) + DAY_MS - 10 * SECOND_MS - lab.context.clock.wallMs();
   for (const { host } of office.pis) host.parts.clock.step(stepMs);
@@ -160,13 +161,13 @@ test("the history stays complete while an hour and a day end", async (t) => {
 });
 
 test("a new Pi with a small card keeps the newest part, says so, and stops fetching", async (t) => {
-  const { office } = await labWithPast(t, 700);
+  const { office, lab } = await labWithPast(t, 700);
   const { capacity } = SqliteHistory.prototype;
   t.mock.method(SqliteHistory.prototype, "capacity", function (this: SqliteHistory) {
     const isSmall = JSON.stringify(this, ["parts", "path"]).includes("small-pi");
     return isSmall ? 26 * 1024 : capacity.call(this);
   });
-  const small = await office.add("small-pi", "hall");
+  const small = await office.admit(lab, "small-pi");
   await run(office, 2 * MINUTE_MS);
 
   const { mock } = t.mock.method(HistoryRequests.prototype, "send");

@@ -95,6 +95,7 @@ export class CatchUp {
   noteEntries(entries: readonly Entry[]): void {
     this.openHours.noteEntries(entries);
     for (const entry of entries) {
+      this.inventory.noteHeard(entry.origin);
       const origin = publishedAbout(entry);
       if (origin !== undefined) this.inventory.noteChanged(origin);
     }

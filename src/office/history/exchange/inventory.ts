@@ -56,6 +56,11 @@ export class Inventory {
     this.changed.add(origin);
   }
 
+  /** Starts to follow an origin, even if it hasn't published anything yet. */
+  noteHeard(origin: NodeId): void {
+    if (!this.origins.has(origin)) this.changed.add(origin);
+  }
+
   /** Forgets which spans are stored, so that all of them are compared with the file again. */
   reset(): void {
     this.origins.clear();
