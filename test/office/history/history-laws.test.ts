@@ -171,7 +171,13 @@ test("decoding reverses encoding for messages and manifests, and random bytes ne
         value: request,
       });
 
-      const reply = { type: "reply" as const, nonce: number, bodies: parts, rest: "more", requestsPerSecond: 500 as const };
+      const reply = {
+        type: "reply" as const,
+        nonce: number,
+        bodies: parts,
+        rest: "more",
+        requestsPerSecond: 500 as const,
+      };
       assert.deepEqual(decodeHistoryMessage(encodeHistoryMessage(reply)), {
         ok: true,
         value: reply,
