@@ -174,9 +174,9 @@ function trackHistory({
       if (!(await history.prepareToRead(span))) isComplete = false;
       return office.report(span);
     },
-    roomsWith(kind) {
+    roomsWith(subject) {
       if (history.isFetching()) isComplete = false;
-      return history.roomsWith(kind);
+      return history.roomsWith(subject);
     },
     async chart(query) {
       const { complete, points } = await history.chart(query);

@@ -276,10 +276,11 @@ export class DayCache {
   /** Copies a day's summary from a neighbour if this Pi has none, without computing anything. */
   async copy(dayMs: Millis): Promise<void> {
     const { days } = this.context.use(historyFeature);
+    await this.giveWay(COPY_PAUSE_MS);
     if (days.saved(dayMs) !== undefined) return;
 
     const best = await this.fetchFromPeers([dayMs, dayMs + DAY_MS]);
-    await this.giveWay(COPY_PAUSE_MS);
+    await this.giveWay();
     if (best !== undefined && days.saved(dayMs) === undefined)
       days.save(dayMs, JSON.stringify(best));
   }

@@ -10,6 +10,7 @@ import type { FeatureContext, PlaceQuery } from "#feature/feature";
 import { instant } from "#feature/fields";
 import { Refused } from "#feature/operation";
 import type { Span } from "../history/charts.ts";
+import { ONLY_HOURS } from "../history/days.ts";
 import { historyFeature } from "../history/feature.ts";
 import { REPORT_DAYS } from "../history/storage/tiers.ts";
 import { explainIncomplete } from "../history/shared/incomplete.ts";
@@ -80,13 +81,16 @@ export class Reports implements Service {
       for (let daysAgo = 1; daysAgo <= (shouldCopy ? REPORT_DAYS : PREPARED_DAYS); daysAgo++) {
         const dayMs = todayMs - daysAgo * DAY_MS;
         const span = [dayMs, dayMs + DAY_MS] as const;
-        const hasReadings = daysAgo === 1 || [...days.published(dayMs).values()].some(Boolean);
-        if (!hasReadings || days.isDeleted(dayMs) || history.isFetching(span)) continue;
+        if (days.isDeleted(dayMs) || history.isFetching(span)) continue;
 
-        // Let other work run first. Reading a day then computes and saves its summary if necessary.
-        await this.cache.giveWay();
-        if (daysAgo <= PREPARED_DAYS) await this.cache.read(span);
-        else await this.cache.copy(dayMs);
+        const quality = Math.max(0, ...days.published(dayMs).values());
+        if (daysAgo === 1 || (daysAgo <= PREPARED_DAYS && quality > ONLY_HOURS)) {
+          // Let other work run first. Reading a day computes and saves its summary if necessary.
+          await this.cache.giveWay();
+          await this.cache.read(span);
+        } else if (shouldCopy && quality > 0) {
+          await this.cache.copy(dayMs);
+        }
       }
     } finally {
       this.isPreparing = false;

@@ -47,8 +47,8 @@ for (const { kind, side, limit, figure } of COUNTED_LIMITS) {
       }
 
       const expected = new RegExp(`Lab: ${hours} hours?\\.\\n.* ${side} ${limits.join("–")} `);
-      for (const opening of ["was", "how many hours was"]) {
-        const path = `/v1/ask?q=${encodeURI(`${opening} the lab ${word} ${when}`)}` as const;
+      for (const opening of ["was the lab", "how many hours was it"]) {
+        const path = `/v1/ask?q=${encodeURI(`${opening} ${word} ${when}`)}` as const;
         assert.match((await office.wait(pi.call<AnswerDocument>(`GET ${path}`))).answer, expected);
       }
       return report;

@@ -85,7 +85,9 @@ export function roomsMeasuring(view: AskView, kind: Kind, side: Side = "above"):
 
 /** Like `roomsMeasuring`, but adds the rooms that only have past readings, such as imported ones. */
 export function roomsWithPast(view: AskView, kind: Kind, side?: Side): readonly string[] {
-  const past = view.roomsWith(kind).filter((key) => view.rooms.some(({ room }) => room === key));
+  const past = view
+    .roomsWith({ kind })
+    .filter((key) => view.rooms.some(({ room }) => room === key));
   return [...new Set([...roomsMeasuring(view, kind, side), ...past])];
 }
 
