@@ -73,7 +73,8 @@ export function isZone(zone: string): boolean {
   return zone === "UTC" || (zone.includes("/") && lookUpOffsetMs(zone, 0) !== undefined);
 }
 
-function offsetMs(zone: string, wallMs: Millis): Millis {
+/** Returns how far the clocks of a zone are ahead of UTC at a given time. */
+export function offsetMs(zone: string, wallMs: Millis): Millis {
   // Avoid `Intl` if possible. Its first use allocates 2 MB, and maps 6 MB of the Node.js binary.
   if (zone === "UTC") return 0;
 
@@ -111,6 +112,11 @@ export function localDate(zone: string, wallMs: Millis): Date {
   return new Date(wallMs + offsetMs(zone, wallMs));
 }
 
+/** Returns the local date as a number of days since 1970. */
+export function countLocalDays(zone: string, wallMs: Millis): number {
+  return Math.floor(localDate(zone, wallMs).getTime() / DAY_MS);
+}
+
 /** Returns the local date (`2026-12-26`), the weekday (Monday is 0) and minutes after midnight. */
 export function localTime(zone: string, wallMs: Millis) {
   const local = localDate(zone, wallMs);
@@ -127,7 +133,7 @@ export function localTime(zone: string, wallMs: Millis) {
  * returns the moment of the jump.
  */
 export function timeOnDay(zone: string, wallMs: Millis, days: number, minute = 0): Millis {
-  const today = Math.floor(localDate(zone, wallMs).getTime() / DAY_MS);
+  const today = countLocalDays(zone, wallMs);
   const localMs = (today + days) * DAY_MS + minute * MINUTE_MS;
 
   // The offset may change on that day, so start at the earliest candidate and move forward.

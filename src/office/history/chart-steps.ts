@@ -231,10 +231,16 @@ function computeFigures(axis: Axis, runs: readonly SensorRun[]): Figures {
 
   for (const run of runs) {
     const { buckets, shiftMs } = run;
+    let slot = 0;
+    let slotEndMs = axis.fromMs;
     for (let index = 0; index < buckets.length; index++) {
       const bucket = buckets.get(index);
       const atMs = bucket.atMs + shiftMs;
-      const slot = Math.max(0, findStep(axis, atMs) + 1);
+      // Finding a local day is slow, so we only do it once for each step.
+      if (atMs >= slotEndMs) {
+        slot = findStep(axis, atMs) + 1;
+        slotEndMs = startOfStep(axis, slot);
+      }
       if (slot >= slotCount) break;
 
       counts[slot] = (counts[slot] ?? 0) + bucket.count;

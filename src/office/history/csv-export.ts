@@ -5,11 +5,12 @@ import { stringify } from "csv-stringify/sync";
 import { fromCelsius } from "#base/language/degrees";
 import { unitOf } from "#base/readings/kind";
 import { textCell } from "#base/text/csv-cell";
-import { SECOND_MS } from "#base/time/time";
+import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import { offsetMs } from "#base/time/week";
 import type { Encoded } from "#feature/operation";
 import type { HistoryRow } from "./chart-steps.ts";
 import type { HistoryQuery, Span } from "./charts.ts";
-import { type CsvFormat, csvTime, refuseWhileFetching } from "./csv-format.ts";
+import { type CsvFormat, refuseWhileFetching } from "./csv-format.ts";
 import { csvFile } from "./documents.ts";
 import type { History } from "./history.ts";
 import { NO_ROOM } from "./readings.ts";
@@ -51,6 +52,7 @@ function createRowFormatter({ room, device, kind }: HistoryQuery, name: string, 
   const subject = stringify([[key, kind]], { eof: false });
   const labels = stringify([[label, device]], { eof: false, cast: { string: textCell } });
 
+  const formatTime = createTimeFormatter(format.zone);
   const isTemperature = unitOf(kind) === "degC";
   const unit = isTemperature ? `deg${format.degrees}` : unitOf(kind);
   const convert = (value: number) => {
@@ -61,6 +63,35 @@ function createRowFormatter({ room, device, kind }: HistoryQuery, name: string, 
   return ({ atMs, mean, min, max, coveredMs }: HistoryRow) => {
     const figures = `${convert(mean)},${convert(min)},${convert(max)}`;
     const durationS = Math.ceil(coveredMs / SECOND_MS);
-    return `${csvTime(atMs, format)},${subject},${figures},${unit},${durationS},${labels}\r\n`;
+    return `${formatTime(atMs)},${subject},${figures},${unit},${durationS},${labels}\r\n`;
   };
+}
+
+/**
+ * Returns a function that formats times as RFC 3339 in a time zone. The offset keeps the hour that
+ * is repeated in autumn unambiguous. `Date` is slow, so it is only used when the day changes.
+ */
+function createTimeFormatter(zone: string) {
+  let day = { startMs: Number.NaN, aheadMs: 0, date: "", offset: "" };
+
+  return (wallMs: Millis) => {
+    const aheadMs = offsetMs(zone, wallMs);
+    const startMs = Math.floor((wallMs + aheadMs) / DAY_MS) * DAY_MS;
+    if (startMs !== day.startMs || aheadMs !== day.aheadMs) {
+      const date = new Date(startMs).toISOString().slice(0, 10);
+      day = { startMs, aheadMs, date, offset: formatOffset(aheadMs) };
+    }
+    return `${day.date}T${formatClock(wallMs + aheadMs - startMs)}${day.offset}`;
+  };
+}
+
+function formatOffset(aheadMs: Millis): string {
+  if (aheadMs === 0) return "Z";
+  return `${aheadMs < 0 ? "-" : "+"}${formatClock(Math.abs(aheadMs)).slice(0, 5)}`;
+}
+
+/** Formats the time since midnight, as in "08:30:00". */
+function formatClock(spanMs: Millis): string {
+  const count = (unitMs: Millis) => String(Math.floor(spanMs / unitMs) % 60).padStart(2, "0");
+  return `${count(HOUR_MS)}:${count(MINUTE_MS)}:${count(SECOND_MS)}`;
 }

@@ -1,8 +1,6 @@
 // The rules that the CSV files of the history and of reports share.
 
 import type { Degrees } from "#base/language/degrees";
-import { MINUTE_MS, type Millis } from "#base/time/time";
-import { localDate } from "#base/time/week";
 import type { Caller } from "#feature/caller";
 import type { FeatureContext } from "#feature/feature";
 import { Refused } from "#feature/operation";
@@ -27,21 +25,6 @@ export function wantsCsv({ accepts }: Caller): boolean {
 export function csvFormat({ replica, use }: FeatureContext, requestedDegrees?: Degrees): CsvFormat {
   const degrees = requestedDegrees ?? use(settingsFeature).now.office.temperature_unit;
   return { zone: officeWeek(replica).zone, degrees };
-}
-
-/**
- * Formats a time as RFC 3339 in the office's time zone. The offset keeps the hour that is repeated
- * in autumn unambiguous.
- */
-export function csvTime(wallMs: Millis, { zone }: CsvFormat): string {
-  const local = localDate(zone, wallMs);
-  const dateAndTime = local.toISOString().slice(0, 19);
-  const offsetMinutes = Math.round((local.getTime() - wallMs) / MINUTE_MS);
-  if (offsetMinutes === 0) return `${dateAndTime}Z`;
-
-  const hours = String(Math.floor(Math.abs(offsetMinutes) / 60)).padStart(2, "0");
-  const minutes = String(Math.abs(offsetMinutes) % 60).padStart(2, "0");
-  return `${dateAndTime}${offsetMinutes < 0 ? "-" : "+"}${hours}:${minutes}`;
 }
 
 /**

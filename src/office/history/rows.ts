@@ -3,11 +3,12 @@
 
 import { freshMs } from "#base/readings/validity";
 import { DAY_MS, HOUR_MS, type Millis } from "#base/time/time";
+import { offsetMs } from "#base/time/week";
 import type { HistoryRow } from "./chart-steps.ts";
 import type { ChartPoint, Charts, HistoryQuery, StoredSpan } from "./charts.ts";
 import { HOLD_MS_MAX } from "./readings.ts";
 import { PLANS, type Tier } from "./storage/tiers.ts";
-import { countSteps, roundDownToStep, startOfStep } from "./time-axis.ts";
+import { roundDownToStep, startOfStep } from "./time-axis.ts";
 
 /** The limits of a part, which keep its memory and its time on the event loop small. */
 const PART_ROWS_MAX = 1_440;
@@ -48,11 +49,13 @@ export async function drawChart(
   return points;
 }
 
-function hasMidnightWithinHour(query: HistoryQuery): boolean {
-  if (query.zone === undefined) return false;
+function hasMidnightWithinHour({ zone, fromMs, toMs, stepMs }: HistoryQuery): boolean {
+  if (zone === undefined) return false;
 
-  const starts = Array.from({ length: countSteps(query) }, (_, step) => startOfStep(query, step));
-  return starts.some((startMs) => startMs % HOUR_MS !== 0);
+  for (let atMs = fromMs; atMs < toMs; atMs += stepMs) {
+    if (offsetMs(zone, atMs) % HOUR_MS !== 0) return true;
+  }
+  return false;
 }
 
 /** Returns the first time from `atMs` on at which there may be a row, or Infinity. */

@@ -2,7 +2,7 @@
 // begin at the same times on all Pis, and for all periods.
 
 import { DAY_MS, type Millis } from "#base/time/time";
-import { localDate, timeOnDay } from "#base/time/week";
+import { countLocalDays, timeOnDay } from "#base/time/week";
 
 /** A period and its steps, in Unix time. The first step begins at `fromMs`. */
 export interface TimeAxis {
@@ -45,8 +45,4 @@ export function startOfStep({ fromMs, stepMs, zone }: TimeAxis, step: number): M
 /** Returns the number of steps, of which the last may be cut short by the end of the period. */
 export function countSteps(axis: TimeAxis): number {
   return Math.max(0, findStep(axis, Math.ceil(axis.toMs) - 1) + 1);
-}
-
-function countLocalDays(zone: string, atMs: Millis): number {
-  return Math.floor(localDate(zone, atMs).getTime() / DAY_MS);
 }

@@ -53,7 +53,7 @@ export class HistoryFixture {
   readonly file: SqliteHistory;
   readonly recorder: Recorder;
   readonly segments: SegmentStore;
-  private readonly charts: Charts;
+  readonly charts: Charts;
   private due: (() => void)[] = [];
 
   /** `through` can wrap the file, for example to simulate disk errors. */

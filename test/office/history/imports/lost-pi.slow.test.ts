@@ -50,6 +50,8 @@ test("an import outlives its Pi, and reaches a Pi that joins later", async (cont
   const office = RealOffice.empty(context);
   const [lab, hall, den] = await office.add({ name: "lab" }, { name: "hall" }, { name: "den" });
   await Promise.all([lab.up(), hall.up(), den.up()]);
+  // Steps of a day follow the office's time zone, which is otherwise that of this machine.
+  await lab.setOffice({ office: { time_zone: "UTC" } });
   await office.agreed();
   const { id } = await lab.send<{ id: string }>("GET", "/v1/nodes/self/status");
 
