@@ -283,7 +283,7 @@ export class NodeClient {
 
     this.address.release();
     if (this.signal.aborted) return new ExitError(EXIT.failed, "The command was interrupted.");
-    return this.unreachable(timeout.aborted ? "ETIMEDOUT" : failureCode(error));
+    return this.unreachable(timeout.aborted ? "ETIMEDOUT" : failureCode(error as Error));
   }
 
   /** Sends one HTTP request, and returns the response as soon as its headers have arrived. */
