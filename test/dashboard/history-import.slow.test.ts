@@ -18,8 +18,8 @@ test("an administrator corrects a file, imports it into a new office, and undoes
 
   // The third day of a month could also be a day in March.
   const date = "3/7/1999";
-  const rows = Array.from({ length: 12 }, (_, hour) => `"${date} ${8 + hour}:00",41,45,3`);
-  const buffer = gzipSync(["time,T1,RH_1,T_out", ...rows, "noon,41,45,3"].join("\n"));
+  const rows = Array.from({ length: 12 }, (_, hour) => `"${date} ${8 + hour}:00",41,45,3,studio`);
+  const buffer = gzipSync(["time,T1,RH_1,T_out,host", ...rows, "noon,41,45,3,studio"].join("\n"));
 
   const page = await browser.newPage({ viewport: WALL, locale: "en-GB" });
   context.after(() => page.close());
@@ -36,10 +36,14 @@ test("an administrator corrects a file, imports it into a new office, and undoes
 
   await dialog.getByLabel("Date order").selectOption("dmy");
   const column = dialog.getByRole("group", { name: "T1", exact: true });
-  await column.getByLabel(/^Unit/).selectOption("°F");
   await dialog.getByText("Which room do these readings belong to?").waitFor();
   assert.ok(await submit.isDisabled());
 
+  await dialog.getByLabel("Room column").selectOption("host");
+  await dialog.getByText("Rooms that will be added: studio").waitFor();
+  await dialog.getByLabel("Room column").selectOption("");
+  await dialog.getByRole("group", { name: "host" }).waitFor();
+  await column.getByLabel(/^Unit/).selectOption("°F");
   await dialog.getByLabel("Room for this file").fill("Room 1");
   await page.keyboard.press("Tab");
   await dialog.getByText("24 readings can be imported").waitFor();

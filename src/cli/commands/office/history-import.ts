@@ -134,7 +134,10 @@ async function importFiles(cli: Cli, paths: readonly string[], options: ImportOp
   if (unplaced) throw explainMissingRoom(unplaced, files);
   if (options.dryRun) return;
   if (plan.readings === 0) {
-    throw new ExitError(EXIT.failed, "Nothing was imported. Check the dates in the files.");
+    // Version 0.6.0 limits the age of readings.
+    const needsUpdate = plan.too_old > 0 && Date.parse(plan.oldest) > 0;
+    const advice = needsUpdate ? "Update this Pi first." : "Check the dates in the files.";
+    throw new ExitError(EXIT.failed, `Nothing was imported. ${advice}`);
   }
   if (!options.yes) await askToImport();
 
@@ -204,7 +207,7 @@ function explainMissingRoom(file: UnderstoodFile, files: readonly UnderstoodFile
   if (listRooms([file]).length === 0) {
     options.unshift(
       `If the file describes one room: ${prefix ? assign("*") : "--room ROOM"}`,
-      "If a column names the room of each row: --room-column HEADING",
+      `If a column names the room of each row${prefix && " in all files"}: --room-column HEADING`,
     );
   }
 
