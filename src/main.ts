@@ -121,7 +121,9 @@ async function runNode(config: Config, run: NodeRunOptions): Promise<number> {
   // The channel to a parent process only exists if the demo started this node as one of its Pis.
   const channel = DemoChannel.open();
   const demo =
-    channel && hardware && (await import("#demo/pi-options")).piOptions(channel, clock, hardware);
+    channel &&
+    hardware &&
+    (await import("#demo/pi-options")).piOptions(channel, config, clock, hardware);
 
   // SIGHUP normally means that the terminal was closed. Without a terminal, it means "reload".
   const canReload = demo === undefined && !hasTerminal();

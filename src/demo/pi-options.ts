@@ -2,6 +2,7 @@
 // sensors and the demo's part of the API.
 
 import { type Clock, DAY_MS } from "#base/time/time";
+import type { Config } from "#config/config";
 import type { RunPorts } from "#daemon/start-node";
 import type { Hardware } from "#firmware-bridge/buses/hardware";
 import type { DemoChannel } from "./demo-channel.ts";
@@ -12,7 +13,7 @@ import { demoParameters } from "./overlay-parameters.ts";
 import { demoRadio } from "./radio.ts";
 
 /** Returns the ports (dependencies) to run the daemon with. */
-export function piOptions(demo: DemoChannel, clock: Clock, board: Hardware) {
+export function piOptions(demo: DemoChannel, config: Config, clock: Clock, board: Hardware) {
   const { network } = demo;
   return {
     parameters: demoParameters(network.piCount),

@@ -175,8 +175,8 @@ test("decoding reverses encoding for messages and manifests, and random bytes ne
         type: "reply" as const,
         nonce: number,
         bodies: parts,
-        rest: "more",
-        requestsPerSecond: 500 as const,
+        rest: "more" as const,
+        requestsPerSecond: 500,
       };
       assert.deepEqual(decodeHistoryMessage(encodeHistoryMessage(reply)), {
         ok: true,
