@@ -65,8 +65,7 @@ export const reportOperations: readonly Operation<Reports>[] = [
       ...PLACE_ANSWERS,
       400: `The period is invalid, or longer than ${ACTIVITY_DAYS_MAX} days.`,
     },
-    run: ({ query: { from, to, ...place }, context }, reports) =>
-      reports.outOfRange(parseMinuteSpan({ from, to }, context), place),
+    run: ({ query, context }, reports) => reports.outOfRange(parseMinuteSpan(query, context), query),
   }),
   operation({
     at: "GET /v1/report",
