@@ -77,7 +77,7 @@ export const READERS: Readonly<Record<ExportName, Reader>> = {
           return "";
         });
         const last = text.trim().split("\r\n").slice(1).at(-1);
-        values.push([owner, kind, numberIn(last?.split(",")[1])]);
+        values.push([owner, kind, numberIn(last?.split(",")[3])]);
       }
       return values;
     };
