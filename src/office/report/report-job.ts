@@ -8,6 +8,7 @@
 // settings for each day. Each minute has bit flags, and the `KNOWN` flags say what was measured.
 
 import { groupBy } from "#base/group-by";
+import { oncePer } from "#base/once-per";
 import { refusal } from "#base/problems/refusals";
 import type { Kind } from "#base/readings/kind";
 import { DAY_MS, MINUTE_MS, type Millis } from "#base/time/time";
@@ -185,6 +186,7 @@ export class ReportJob {
       const span = [Math.max(dayMs, fromMs), Math.min(dayMs + DAY_MS, untilMs)] as const;
       // Rooms with the same working hours share the way in which the day is cut into slices.
       const slices = new Map<string, readonly DaySlice[]>();
+      const partsOf = oncePer((terms: TermVersion) => [...localDays(terms, dayMs, span)]);
 
       const names = new Set([...currentRooms.keys(), ...this.terms.rooms(), ...day.keys()]);
       for (const [index, room] of [...names].sort().entries()) {
@@ -201,7 +203,7 @@ export class ReportJob {
           tallyIn(roomTallies, view).addLimits(summary, dayMs, span);
         }
 
-        for (const part of localDays(terms, dayMs, span)) {
+        for (const part of partsOf(terms)) {
           const kinds = this.kindsOf(room, part);
           const existsThatDay = kinds !== undefined || hasFlags(summary, dayMs, part.span);
           // If a room was added on Wednesday, still count Monday, so that it shows as a gap in the

@@ -71,6 +71,11 @@ export async function changedWeek(context: TestContext, history: object, laterDa
   assert.equal(expected.days.length, 7);
 
   const assertSame = async (pi: MemoryPi, when: string) => {
+    for (let waited = 0; pi.use(historyFeature).isFetching(); waited++) {
+      assert.ok(waited < 600, `${pi.host.name} catches up`);
+      await office.run(SECOND_MS);
+    }
+
     const flat = (report: typeof expected) =>
       JSON.stringify({ ...report, next: null }, (key, value) =>
         key === "heat_map" ? String(value) : value,
