@@ -181,7 +181,7 @@ test("a history has at most 100 rows, and keeps its extremes", async () => {
     19,
     step === 7 ? 31 : 21,
   ]);
-  const history = { from: timeOf(0), to: timeOf(300), step_s: 300, points };
+  const history = { from: timeOf(0), to: timeOf(300), step_s: 300, complete: true, points };
   const api = { get: async () => history, send: async () => {} };
 
   const text = await READING_TOOLS.get_history?.run({ room: "lab", kind: "temperature" }, api);

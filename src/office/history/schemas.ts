@@ -86,9 +86,12 @@ export const historySpaceSchema = v.object({
     v.nullable(time),
     "Before this time, only hourly averages are available.",
   ),
-  complete: described(v.boolean(), "Whether this Pi has the whole history of the office."),
+  complete: described(
+    v.optional(v.boolean(), true),
+    "Whether this Pi has the whole history of the office.",
+  ),
   progress: described(
-    v.nullable(v.number()),
+    v.optional(v.nullable(v.number()), null),
     "How much of the history this Pi has, from 0 to 1, while it is fetching the rest from other " +
       "Pis. Otherwise, this is null.",
   ),

@@ -16,12 +16,13 @@ test("an answer includes its intent, and the age and sources of its data", async
   assert.deepEqual((await ask(port, "/v1/ask?q=kitchen+temp")).json(), {
     answer: "Kitchen: 21.5 degrees.",
     intent: "reading",
+    complete: true,
     age_s: 3.3,
     sources: [pi.host.id],
   });
 
   const unknown = (await ask(port, "/v1/ask?q=blah+blah")).json();
-  assert.deepEqual(Object.keys(unknown), ["answer", "intent", "suggestions"]);
+  assert.deepEqual(Object.keys(unknown), ["answer", "intent", "complete", "suggestions"]);
 
   const { suggestions } = (await ask(port, "/v1/ask/suggestions?q=temp+kit")).json();
   assert.equal((suggestions as string[])[0], "temperature in kitchen");

@@ -9,7 +9,7 @@ const HOUR_MS = 3_600_000;
 
 /** A fake chart with two points for the kitchen, and none for other rooms. */
 async function kitchenChart(wanted: HistoryQuery) {
-  if (wanted.room !== "kitchen") return { ...wanted, points: [] };
+  if (wanted.room !== "kitchen") return { ...wanted, complete: true, points: [] };
 
   const points = [
     { atMs: WALL_MS - HOUR_MS, mean: 20.123456, min: 19.5, max: 21 },
@@ -35,6 +35,7 @@ test("history is available as JSON, and invalid requests are refused", async (co
     from: "2026-11-21T08:00:00.000Z",
     to: "2026-11-21T10:00:00.000Z",
     step_s: 1_800,
+    complete: true,
     points: [
       ["2026-11-21T08:30:00.000Z", 20.1235, 19.5, 21],
       ["2026-11-21T09:30:00.000Z", 22, 22, 22],
