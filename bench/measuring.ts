@@ -54,6 +54,20 @@ export function memoryMiB({ pid }: Running): number {
   return Number(/^Rss:\s+(\d+)/m.exec(text)?.[1]) / 1_024;
 }
 
+/** The highest resident memory of a process since its start. */
+export function peakMemoryMiB({ pid }: Running): number {
+  const text = readFileSync(`/proc/${pid}/status`, "utf8");
+  return Number(/^VmHWM:\s+(\d+)/m.exec(text)?.[1]) / 1_024;
+}
+
+/** The data that a Pi has sent to its disk since its start. Throws if Linux counts none. */
+export function writtenMB({ pid }: Running): number {
+  const bytes = Number(/^write_bytes: (\d+)/m.exec(readFileSync(`/proc/${pid}/io`, "utf8"))?.[1]);
+  if (bytes > 0) return bytes / 1e6;
+
+  throw new Error("Linux counts no writes to the temporary folder. Set TMPDIR to one on a disk.");
+}
+
 /** The processor time of a process's threads since its start. */
 export function processorMs({ pid }: Running): number {
   // The times in "stat" are sampled, and too high for processes that wake up with the kernel's

@@ -73,9 +73,10 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
     load: () => import("./office/budgets.ts"),
   },
   history: {
-    about: "a week of 100 rooms as CSV, and a lamp meanwhile",
-    minutes: 1,
-    load: () => import("./office/all-rooms.ts"),
+    about: "8 Pis with a year of 60 rooms: charts, an export, a new Pi and a lost Pi",
+    minutes: 6,
+    takesTurns: true,
+    load: () => import("./office/history.ts"),
   },
   import: {
     about: "importing a million readings, and a lamp meanwhile",
@@ -125,7 +126,7 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
     load: () => import("./mesh/real-nodes.ts"),
   },
   card: {
-    about: "writes to the card with 200 Pis; runs beside the others",
+    about: "writes to the card with 8 and 200 Pis; runs beside the others",
     minutes: 20,
     load: () => import("./office/card.ts"),
   },

@@ -2,7 +2,7 @@
 import { spawn } from "node:child_process";
 import { join } from "node:path";
 import { PROGRAM } from "#test/support/cli-harness";
-import { NodeProcess } from "#test/support/node-process";
+import { type NodePlan, NodeProcess } from "#test/support/node-process";
 import type { RealOffice } from "#test/support/real-office";
 import { RUNTIME_ENV } from "#test/support/service-unit";
 import { ROOT } from "../test/support/repository.ts";
@@ -16,9 +16,16 @@ export class Pi extends NodeProcess {
   /** More options for Node.js at the next start. */
   flags: readonly string[] = [];
 
+  constructor(
+    plan: NodePlan,
+    private readonly program = PROGRAM,
+  ) {
+    super(plan);
+  }
+
   override start(config = this.prepare()): void {
     const { prefix = [] } = this.plan;
-    const [command = "", ...args] = [...prefix, process.execPath, ...this.flags, PROGRAM];
+    const [command = "", ...args] = [...prefix, process.execPath, ...this.flags, this.program];
     args.push("up", "--config", config);
     const child = spawn(command, args, { stdio: ["ignore", "ignore", "pipe"], env: SERVICE_ENV });
     this.watch(child);
@@ -42,13 +49,22 @@ export class Pi extends NodeProcess {
   }
 }
 
-/** Adds Pis to an office, and starts them. */
-export async function startPis<const Specs extends Parameters<RealOffice["plan"]>[0]>(
+type PiSpecs = Parameters<RealOffice["plan"]>[0];
+
+/** Adds Pis to an office without starting them. By default, they run this checkout's program. */
+export async function addPis<const Specs extends PiSpecs>(
   office: RealOffice,
   specs: Specs,
+  program?: string,
 ) {
-  const pis = (await office.plan(specs)).map((plan) => new Pi(plan));
+  const pis = (await office.plan(specs)).map((plan) => new Pi(plan, program));
   office.nodes.push(...pis);
-  await Promise.all(pis.map((pi) => pi.up()));
   return pis as { -readonly [At in keyof Specs]: Pi };
+}
+
+/** Adds Pis to an office, and starts them. */
+export async function startPis<const Specs extends PiSpecs>(office: RealOffice, specs: Specs) {
+  const pis = await addPis(office, specs);
+  await Promise.all(pis.map((pi) => pi.up()));
+  return pis;
 }

@@ -20,7 +20,7 @@ import type { OriginsPlan } from "./origins.ts";
 
 const SIZES = [8, 50, 200, 1_000];
 /** The size of the office that the goals refer to. */
-const GOAL_PIS = 200;
+export const GOAL_PIS = 200;
 /** As on a wall screen of 1920 by 1080. */
 const SHOWN_ROOMS = 24;
 const POLL_MS = 500;
@@ -97,9 +97,9 @@ async function joinOffice({ office, size, port }: ImitatedOffice) {
 
 type JoinedPi = Awaited<ReturnType<typeof joinOffice>>;
 
-/** Starts a real Pi among 200 imitated ones. */
-export async function startLargeOffice(): Promise<Pi> {
-  const { pi } = await joinOffice(await imitateOffice(GOAL_PIS));
+/** Starts a real Pi among this many imitated ones. */
+export async function startAmongImitated(size: number): Promise<Pi> {
+  const { pi } = await joinOffice(await imitateOffice(size));
   return pi;
 }
 

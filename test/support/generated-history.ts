@@ -47,7 +47,12 @@ interface Past {
   readonly days: number;
   /** The history ends at the last full hour before this time, which is now by default. */
   readonly endMs?: Millis;
+  /** Other stopped nodes that get a copy, so that they don't have to fetch it. */
+  readonly copyTo?: readonly NodeProcess[];
 }
+
+/** The numbers of series are never reused, so that several nodes' series fit into one file. */
+let lastSeriesNumber = 0;
 
 const sha256 = (bytes: Uint8Array) => createHash("sha256").update(bytes).digest();
 
@@ -56,7 +61,7 @@ const sha256 = (bytes: Uint8Array) => createHash("sha256").update(bytes).digest(
  * fetch it. The node must be stopped, and must not have recorded any readings yet.
  */
 export async function writeHistory(node: NodeProcess, past: Past): Promise<void> {
-  const { rooms, kinds = ["temperature"], days, endMs = Date.now() } = past;
+  const { rooms, kinds = ["temperature"], days, endMs = Date.now(), copyTo = [] } = past;
   const startMs = spanStart("minute", endMs - days * DAY_MS);
 
   const batch = await runAlone(node, (context) => {
@@ -64,7 +69,7 @@ export async function writeHistory(node: NodeProcess, past: Past): Promise<void>
       const sensor = `air-${room.replace(/^room-/, "")}`;
       return kinds.map((kind) => ({ origin: context.self, sensor, kind, room }));
     });
-    const series = names.map((name, at) => ({ number: at + 1, name }));
+    const series = names.map((name) => ({ number: ++lastSeriesNumber, name }));
     const put = series.flatMap(({ number, name }) => createRows(number, name, startMs, endMs));
 
     for (const tier of TIERS) {
@@ -74,10 +79,12 @@ export async function writeHistory(node: NodeProcess, past: Past): Promise<void>
     return { series, put };
   });
 
-  const path = join(node.plan.data, "history.db");
-  const file = new SqliteHistory({ path, log: silentLog, bytesMax: 2 ** 32 });
-  assert.ok(file.commit(batch).ok, `Can't write ${path}. Is the disk full?`);
-  file.close();
+  for (const { plan } of [node, ...copyTo]) {
+    const path = join(plan.data, "history.db");
+    const file = new SqliteHistory({ path, log: silentLog, bytesMax: 2 ** 32 });
+    assert.ok(file.commit(batch).ok, `Can't write ${path}. Is the disk full?`);
+    file.close();
+  }
 }
 
 /** Runs a node in this process and without peers, just long enough to sign some entries. */
