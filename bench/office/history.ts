@@ -32,7 +32,7 @@ const YEAR = `kind=temperature&from=-${DAYS}d`;
 /** A Pi summarises its past days for reports a minute after its start. */
 const SUMMARIES_AFTER_MS = 65_000;
 /** A Pi is idle if it uses less than this share of a core, and hardly writes, for this long. */
-const IDLE = { percent: 3, writtenMB: 0.5, seconds: 12 };
+const IDLE = { percent: 2, writtenMB: 0.5, seconds: 12 };
 /** This is 8 Mbit/s, as on a weak Wi-Fi connection. */
 const READER_BYTES_PER_MS = 1_000;
 
@@ -80,7 +80,7 @@ async function startOffice(office: RealOffice, { program }: Options): Promise<Pi
   await Promise.all(pis.map((pi) => pi.up()));
   for (const name of ROOMS) await pis[0]?.send("POST", "/v1/rooms", { name });
   await sleep(SUMMARIES_AFTER_MS);
-  await Promise.all(pis.map(waitUntilComplete));
+  await Promise.all(pis.map((pi) => readUntilComplete(pi)));
   await Promise.all(pis.map(waitUntilIdle));
 
   const sizes = pis.map(({ plan }) => statSync(join(plan.data, "history.db")).size / 1e6);
@@ -93,13 +93,13 @@ function readYear(pi: Pi): Promise<HistoryDocument | undefined> {
   return pi.get(`/v1/history?room=${ROOMS[0]}&${YEAR}&step=1d`);
 }
 
-/** Version 0.6.0 doesn't say whether its history is complete, so this doesn't wait for it. */
-function waitUntilComplete(pi: Pi): Promise<void> {
+/** Repeats a request while its answer says that it is incomplete. In version 0.6.0, few do. */
+function readUntilComplete(pi: Pi, path = "/v1/history/space"): Promise<void> {
   const isComplete = async () => {
-    const space = await pi.get<{ complete?: boolean }>("/v1/history/space");
-    return space !== undefined && space.complete !== false;
+    const answer = await pi.send<{ complete?: boolean }>("GET", path);
+    return answer.complete !== false;
   };
-  return until(`${pi.plan.name} has the whole history`, isComplete, 1_000);
+  return until(`${path} is complete on ${pi.plan.name}`, isComplete, 1_000);
 }
 
 /** Returns the Pi's counters from the moment at which it became idle. */
@@ -137,7 +137,7 @@ async function measureCharts(title: string, pis: Pi[], listPaths: (pi: Pi) => Pr
   for (const pi of pis) {
     const paths = await listPaths(pi);
     const before = readUsage(pi);
-    for (const path of paths) await pi.send("GET", path);
+    for (const path of paths) await readUntilComplete(pi, path);
 
     const after = await waitUntilIdle(pi);
     times.push(after.processorMs - before.processorMs);
@@ -192,7 +192,7 @@ async function measureNewPi(office: RealOffice, { program }: Options): Promise<v
   const [pi] = await addPis(office, [{ name: "new" }], program);
   const startMs = nowMs();
   await pi.up();
-  await waitUntilComplete(pi);
+  await readUntilComplete(pi);
   const seconds = (nowMs() - startMs) / 1_000;
 
   const usage = await waitUntilIdle(pi);
