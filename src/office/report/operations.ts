@@ -65,7 +65,8 @@ export const reportOperations: readonly Operation<Reports>[] = [
       ...PLACE_ANSWERS,
       400: `The period is invalid, or longer than ${ACTIVITY_DAYS_MAX} days.`,
     },
-    run: ({ query, context }, reports) => reports.outOfRange(parseMinuteSpan(query, context), query),
+    run: ({ query, context }, reports) =>
+      reports.outOfRange(parseMinuteSpan(query, context), query),
   }),
   operation({
     at: "GET /v1/report",
