@@ -180,3 +180,21 @@ test("a new Pi with a small card keeps the newest part, says so, and stops fetch
   const { complete, progress, outlook } = historyOf(small).space();
   assert.deepEqual([complete, progress, outlook], [false, null, "full"]);
 });
+
+test("a restarted Pi doesn't wait for the expired minutes of a removed Pi", async (t) => {
+  const office = new TrustedOffice(t);
+  const first = await office.first();
+  const lab = await office.admit(first, "lab");
+  const hall = await office.admit(first, "hall");
+  await addPast(lab, 40);
+  lab.measure(21, { sensor: "old" });
+  await run(office, SECOND_MS);
+  await remove(first, lab);
+  await run(office, 30 * SECOND_MS);
+
+  await hall.stop();
+  await first.stop();
+  await first.start(first.context.config.dataDir);
+  await run(office, 20 * SECOND_MS);
+  assert.deepEqual(await chart(first, 40), [40, true]);
+});

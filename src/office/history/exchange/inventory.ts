@@ -143,7 +143,9 @@ export class Inventory {
   private readTier(origin: NodeId, tier: Tier, rolledUpUntilMs: Millis): TierInventory {
     const { spanMs } = PLANS[tier];
     const published = this.publisher.publishedBy(origin, tier);
-    const expiredCount = published.length - this.retention()[tier];
+    // A removed node never published its last span. We close it, and it displaces the oldest one.
+    const unpublishedCount = this.context.replica.isRetired(origin) ? 1 : 0;
+    const expiredCount = published.length + unpublishedCount - this.retention()[tier];
     const isKept = ({ startMs }: ClosedSpan, position: number) =>
       position >= expiredCount || startMs >= rolledUpUntilMs;
     const untilMs = (published.at(-1)?.startMs ?? -spanMs) + spanMs;
