@@ -61,7 +61,11 @@ function recentFrom(startMs: Millis): Millis {
  * Writes a history file. Each series must be sorted by time, end before `startMs`, and have at most
  * one reading per second.
  */
-function writeSeries(path: string, pastSeries: readonly PastSeries[], startMs: Millis): void {
+export function writeSeries(
+  path: string,
+  pastSeries: readonly PastSeries[],
+  startMs: Millis,
+): void {
   const recentMs = recentFrom(startMs);
   const journalFromMs = spanStart("raw", startMs);
   const series: NumberedSeries[] = [];
