@@ -1,6 +1,7 @@
 // Checks that everything that reads the history says so when readings are missing.
 
 import assert from "node:assert/strict";
+import { AsyncLocalStorage } from "node:async_hooks";
 import test, { type TestContext } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { AnswerDocument } from "#office/ask/schemas";
@@ -9,7 +10,6 @@ import { CatchUp } from "#office/history/exchange/catch-up";
 import { Inventory } from "#office/history/exchange/inventory";
 import { DayCache } from "#office/report/day-cache";
 import { reportFeature } from "#office/report/feature";
-import { Reports } from "#office/report/reports";
 import { OPERATIONS } from "../../api/declared-operations.ts";
 import { plantOffice, REQUESTS, walk } from "../../api/visitor-walk.ts";
 import { serve } from "../../support/api-harness.ts";
@@ -31,11 +31,18 @@ const INPUTS: typeof REQUESTS = {
 
 /** Calls every operation that changes nothing, and returns those that have read past readings. */
 async function callReaders(context: TestContext, pi: MemoryPi) {
-  const spies = [
-    context.mock.method(Charts.prototype, "steps"),
-    context.mock.method(DayCache.prototype, "read"),
-  ];
-  const countReads = () => spies.reduce((sum, { mock }) => sum + mock.callCount(), 0);
+  // A report goes on reading after its request has ended, so each read is traced to its request.
+  const currentRequest = new AsyncLocalStorage<string>();
+  const reading = new Set<string | undefined>();
+  const spyOn = (prototype: object, name: string) => {
+    const original = Reflect.get(prototype, name);
+    const methods = prototype as Record<string, () => unknown>;
+    return context.mock.method(methods, name, function (this: object, ...call: unknown[]) {
+      reading.add(currentRequest.getStore());
+      return original.apply(this, call);
+    });
+  };
+  const spies = [spyOn(Charts.prototype, "steps"), spyOn(DayCache.prototype, "read")];
 
   const readers = [];
   for (const { name, method, offersCsv } of OPERATIONS) {
@@ -43,10 +50,10 @@ async function callReaders(context: TestContext, pi: MemoryPi) {
 
     for (const { query, body } of INPUTS[name] ?? [{}]) {
       const request = `${name.replace("{room}", "lab")}?${new URLSearchParams(query)}`;
-      const readsBefore = countReads();
-      const answer = await pi.office.wait(pi.call(request, body)).catch(() => undefined);
+      const pending = currentRequest.run(request, () => pi.call(request, body));
+      const answer = await pi.office.wait(pending).catch(() => undefined);
       const { complete } = Object(answer);
-      if (countReads() > readsBefore) readers.push({ request, offersCsv, complete });
+      if (reading.has(request)) readers.push({ request, offersCsv, complete });
     }
   }
 
@@ -56,8 +63,6 @@ async function callReaders(context: TestContext, pi: MemoryPi) {
 }
 
 test("an answer from the history is complete, or says that it isn't", async (context) => {
-  // Summaries that are prepared in the background would look like the reads of a request.
-  context.mock.method(Object(Reports.prototype), "prepare", async () => {});
   const pi = await plantOffice(context);
   let gap: ReturnType<CatchUp["findGap"]> = "fetching";
   context.mock.method(CatchUp.prototype, "findGap", () => gap);
