@@ -47,10 +47,10 @@ interface Axis extends TimeAxis {
 export type StepFigure = "mean" | "min" | "max";
 
 /** A step that has a value, in the kind's unit. `atMs` is its start. */
-export interface HistoryRow extends Readonly<Record<StepFigure, number>> {
+export interface HistoryRow extends Record<StepFigure, number> {
   readonly atMs: Millis;
   /** How much of the step has a valid reading. This is greater than 0. */
-  readonly coveredMs: Millis;
+  coveredMs: Millis;
 }
 
 /** A sensor's values for each step, in the stored unit, such as hundredths. NaN means no value. */

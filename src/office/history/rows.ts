@@ -1,51 +1,114 @@
 // Reads a period of any length as rows, a small part at a time. A row is a point of a chart that
-// also says how much time its readings cover.
+// also says how much time its readings cover. Long rows are combined from short ones, so that a
+// mean depends neither on the step nor on how often a sensor reports.
 
 import { freshMs } from "#base/readings/validity";
-import { DAY_MS, HOUR_MS, type Millis } from "#base/time/time";
+import { HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
 import { offsetMs } from "#base/time/week";
 import type { HistoryRow } from "./chart-steps.ts";
-import type { ChartPoint, Charts, HistoryQuery, StoredSpan } from "./charts.ts";
+import {
+  type ChartPoint,
+  type Charts,
+  type HistoryQuery,
+  type StoredSpan,
+  tiersFor,
+} from "./charts.ts";
 import { HOLD_MS_MAX } from "./readings.ts";
-import { PLANS, type Tier } from "./storage/tiers.ts";
-import { roundDownToStep, startOfStep } from "./time-axis.ts";
+import { PLANS } from "./storage/tiers.ts";
+import { findStep, roundDownToStep, startOfStep, type TimeAxis } from "./time-axis.ts";
 
 /** The limits of a part, which keep its memory and its time on the event loop small. */
 const PART_ROWS_MAX = 1_440;
-const PART_MS_MAX = 31 * DAY_MS;
+const PART_STEPS_MAX = 7 * PART_ROWS_MAX;
 /** The longest time for which a reading can stay valid. */
 const VALID_MS_MAX = freshMs(HOLD_MS_MAX);
-const MINUTES_FIRST: readonly Tier[] = ["minute", "raw", "hour"];
 
 /**
  * Yields the rows of a period in parts, oldest first. Steps without readings have no row, and take
  * no time to skip. Rows are never finer than the stored data, so where only hours are stored, they
  * last an hour even if the query's step is shorter.
+ *
+ * Steps that are longer than `resolutionMs` are combined from rows of that length.
  */
-export async function* readRows(charts: Charts, query: HistoryQuery): AsyncGenerator<HistoryRow[]> {
+export async function* readRows(
+  charts: Charts,
+  query: HistoryQuery,
+  resolutionMs: Millis = MINUTE_MS,
+): AsyncGenerator<HistoryRow[]> {
   const stored = charts.listStored(query);
-  let fromMs = skipGap(stored, query, query.fromMs);
+  const fine = { ...query, stepMs: Math.min(query.stepMs, resolutionMs), zone: undefined };
+  const rows: HistoryRow[] = [];
+  let fromMs = skipGap(stored, fine, query.fromMs);
+  let sinceMs = query.fromMs;
 
   while (fromMs < query.toMs) {
-    const part = planPart(stored, query, fromMs);
-    const steps = await charts.steps(part);
-    yield steps.rows(fromMs);
-    fromMs = skipGap(stored, query, part.toMs);
+    const part = planPart(stored, fine, fromMs, query.stepMs);
+    const found = (await charts.steps(part)).rows(fromMs);
+    if (part.stepMs > query.stepMs) {
+      rows.push(...found);
+      sinceMs = part.toMs;
+    } else {
+      addToSteps(rows, found, query, sinceMs);
+    }
+
+    // The last row may continue in the next part.
+    yield rows.splice(0, rows.length - 1);
+    fromMs = skipGap(stored, fine, part.toMs);
+  }
+  yield rows;
+}
+
+/**
+ * Adds short rows to `rows`, which has a row for each step, weighting them by their duration. A row
+ * that reaches into the next step is divided. No new row begins before `sinceMs`.
+ */
+function addToSteps(
+  rows: HistoryRow[],
+  shortRows: readonly HistoryRow[],
+  axis: TimeAxis,
+  sinceMs: Millis,
+): void {
+  let atMs = sinceMs;
+  let stepEndMs = -Infinity;
+
+  for (const short of shortRows) {
+    const toMs = short.atMs + short.coveredMs;
+    for (let fromMs = short.atMs; fromMs < toMs; fromMs = stepEndMs) {
+      // Finding a local day is slow, so we only do it once for each step.
+      if (fromMs >= stepEndMs) {
+        const step = findStep(axis, fromMs);
+        atMs = Math.max(sinceMs, startOfStep(axis, step));
+        stepEndMs = startOfStep(axis, step + 1);
+      }
+
+      const coveredMs = Math.min(toMs, stepEndMs) - fromMs;
+      const row = rows.at(-1);
+      if (row?.atMs !== atMs) {
+        rows.push({ ...short, atMs, coveredMs });
+        continue;
+      }
+
+      row.coveredMs += coveredMs;
+      row.mean += ((short.mean - row.mean) * coveredMs) / row.coveredMs;
+      row.min = Math.min(row.min, short.min);
+      row.max = Math.max(row.max, short.max);
+    }
   }
 }
 
 /**
- * Returns the points of a chart. Where midnight falls within a stored hour, as it does in India,
- * days have to be computed from minutes, which are too many to read at once.
+ * Returns the points of a chart. Long steps are combined from hours, which are quicker to read than
+ * minutes, unless midnight falls within a stored hour, as it does in India.
  */
 export async function drawChart(
   charts: Charts,
   query: HistoryQuery,
 ): Promise<readonly ChartPoint[]> {
-  if (!hasMidnightWithinHour(query)) return charts.draw(query);
+  if (query.stepMs <= HOUR_MS) return charts.draw(query);
 
+  const resolutionMs = hasMidnightWithinHour(query) ? MINUTE_MS : HOUR_MS;
   const points: ChartPoint[] = [];
-  for await (const rows of readRows(charts, query)) points.push(...rows);
+  for await (const rows of readRows(charts, query, resolutionMs)) points.push(...rows);
   return points;
 }
 
@@ -64,11 +127,19 @@ function skipGap(stored: readonly StoredSpan[], query: HistoryQuery, atMs: Milli
   return next ? Math.max(atMs, roundDownToStep(query, next.fromMs)) : Infinity;
 }
 
-/** Returns the query for the part that begins at `atMs`. All of its rows have the same step. */
-function planPart(stored: readonly StoredSpan[], query: HistoryQuery, atMs: Millis): HistoryQuery {
+/**
+ * Returns the query for the part that begins at `atMs`. All of its steps have the same length, and
+ * it can have more of them if they will be combined into rows of `rowMs`.
+ */
+function planPart(
+  stored: readonly StoredSpan[],
+  query: HistoryQuery,
+  atMs: Millis,
+  rowMs: Millis,
+): HistoryQuery {
   const stepMs = chooseRowStep(stored, query, atMs);
   const axis = { ...query, stepMs, fromMs: roundDownToStep({ ...query, stepMs }, atMs) };
-  const stepCount = Math.min(PART_ROWS_MAX, Math.ceil(PART_MS_MAX / stepMs));
+  const stepCount = Math.min(PART_STEPS_MAX, PART_ROWS_MAX * Math.ceil(rowMs / stepMs));
   const endMs = Math.min(query.toMs, startOfStep(axis, stepCount));
 
   const nearby = stored.filter(({ fromMs, toMs }) => fromMs < endMs && toMs > atMs);
@@ -76,15 +147,13 @@ function planPart(stored: readonly StoredSpan[], query: HistoryQuery, atMs: Mill
     (edgeMs) => edgeMs > atMs && chooseRowStep(nearby, query, edgeMs) !== stepMs,
   );
 
-  // Unlike hours, minutes show when readings began and ended, and where midnight is in every time
-  // zone. However, the minutes of a very long step would take too much memory.
-  const readsMinutes = stepMs >= PLANS.minute.bucketMs && stepMs <= PART_MS_MAX;
-  const tiers = readsMinutes ? MINUTES_FIRST : undefined;
-  return { ...axis, toMs: Math.min(endMs, ...changes), tiers };
+  return { ...axis, toMs: Math.min(endMs, ...changes), tiers: tiersFor(query.stepMs) };
 }
 
 /** Returns the query's step, or the finest resolution that is stored for a time if that is longer. */
 function chooseRowStep(stored: readonly StoredSpan[], query: HistoryQuery, atMs: Millis): Millis {
+  if (query.stepMs >= HOUR_MS) return query.stepMs;
+
   const lengths = stored
     .filter(({ fromMs, toMs }) => fromMs <= atMs && atMs < toMs)
     .map(({ tier }) => PLANS[tier].bucketMs);

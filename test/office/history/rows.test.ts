@@ -1,10 +1,12 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import test from "node:test";
+import test, { type TestContext } from "node:test";
+import type { Kind } from "#base/readings/kind";
 import { DAY_MS, HOUR_MS, MINUTE_MS } from "#base/time/time";
 import { writeSeries } from "#demo/past";
-import { readRows } from "#office/history/rows";
-import { bucketOf } from "#office/history/storage/bucket";
+import type { Charts, HistoryQuery } from "#office/history/charts";
+import { drawChart, readRows } from "#office/history/rows";
+import { type Bucket, bucketOf, toSteps } from "#office/history/storage/bucket";
 import { spanStart } from "#office/history/storage/tiers";
 import { folder } from "../../support/cli-harness.ts";
 import { idOf } from "../../support/example-views.ts";
@@ -45,4 +47,66 @@ test("rows last an hour where the minutes have expired, and no time counts twice
     await readMinutes(firstMs + halfHourMs, halfHourMs),
     [30, 60, 30, 30, 30, 30, 3],
   );
+});
+
+const FIRST_MS = spanStart("hour", START_MS) - 10 * DAY_MS;
+const STEPS_MS = [MINUTE_MS, 7 * MINUTE_MS, HOUR_MS, 1.5 * HOUR_MS, DAY_MS, 40 * DAY_MS];
+
+function openCharts(context: TestContext, kind: Kind, readings: Bucket[]): Charts {
+  const path = join(folder(context), "history.db");
+  const name = { room: "lab", kind, origin: idOf(1), sensor: "desk" };
+  writeSeries(path, [{ ...name, holdMs: 6 * MINUTE_MS, readings }], START_MS);
+
+  const { file, recorder, charts } = new HistoryFixture(path);
+  context.after(() => file.close());
+  recorder.load();
+  return charts;
+}
+
+/** Returns a reading for every `everyMinutes` between two hours, counted from `FIRST_MS`. */
+function repeatReading(steps: number, fromHour: number, toHour: number, everyMinutes = 6) {
+  return Array.from({ length: ((toHour - fromHour) * 60) / everyMinutes }, (_, index) =>
+    bucketOf(FIRST_MS + fromHour * HOUR_MS + index * everyMinutes * MINUTE_MS, steps),
+  );
+}
+
+/** Checks the mean of a period without gaps, in the rows of every step and in a chart. */
+async function assertMean(charts: Charts, kind: Kind, periodMs: number, expected: number) {
+  const toMs = FIRST_MS + periodMs;
+  const query: HistoryQuery = { room: "lab", kind, fromMs: FIRST_MS, toMs, stepMs: periodMs };
+
+  for (const stepMs of STEPS_MS) {
+    const rows = [];
+    for await (const part of readRows(charts, { ...query, stepMs })) rows.push(...part);
+
+    const totalMs = rows.reduce((total, row) => total + row.coveredMs, 0);
+    const sum = rows.reduce((total, row) => total + row.mean * row.coveredMs, 0);
+    assert.equal((sum / totalMs).toFixed(6), expected.toFixed(6), `step of ${stepMs} ms`);
+    assert.equal(totalMs, periodMs);
+    assert.equal(rows.length, Math.ceil(periodMs / stepMs));
+  }
+
+  const [point] = await drawChart(charts, query);
+  assert.equal(point?.mean.toFixed(6), expected.toFixed(6));
+}
+
+for (const kind of ["co2", "motion", "contact", "heating"] as const) {
+  test(`an hour with more readings of ${kind} has no more weight`, async (context) => {
+    const [low, high] = kind === "co2" ? [500, 1_500] : [0, 1];
+    const charts = openCharts(context, kind, [
+      ...repeatReading(toSteps(kind, low), 0, 10),
+      ...repeatReading(toSteps(kind, high), 10, 11, 1),
+      ...repeatReading(toSteps(kind, low), 11, 24),
+    ]);
+
+    await assertMean(charts, kind, DAY_MS, (23 * low + high) / 24);
+  });
+}
+
+test("a row uses imported readings for the time in which nothing was measured", async (context) => {
+  const imported = openCharts(context, "co2", repeatReading(toSteps("co2", 900), 0, 4 * 24));
+  const charts = openCharts(context, "co2", repeatReading(toSteps("co2", 500), 3 * 24, 8 * 24));
+  Object.assign(charts, { imported });
+
+  await assertMean(charts, "co2", 8 * DAY_MS, (3 * 900 + 5 * 500) / 8);
 });
