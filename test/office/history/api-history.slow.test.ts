@@ -15,7 +15,7 @@ async function kitchenChart(wanted: HistoryQuery) {
     { atMs: WALL_MS - HOUR_MS, mean: 20.123456, min: 19.5, max: 21 },
     { atMs: WALL_MS, mean: 22, min: 22, max: 22 },
   ];
-  return { ...wanted, points };
+  return { ...wanted, complete: true, points };
 }
 
 test("history is available as JSON, and invalid requests are refused", async (context) => {
