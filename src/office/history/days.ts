@@ -53,9 +53,9 @@ export class HistoryDays {
     return new Map(pis.map((pi) => [pi, qualityOf(pi)]));
   }
 
-  /** Whether a day and its summary were deleted for lack of space. */
-  isDeleted(dayMs: Millis): boolean {
-    return this.recorder.space.isDeleted({ tier: "hour", startMs: dayMs }, DAY_MS);
+  /** Whether a day is too old to be kept for lack of space, even if it was never stored. */
+  isDropped(dayMs: Millis): boolean {
+    return this.recorder.space.isDropped({ tier: "hour", startMs: dayMs });
   }
 
   /** Returns the quality in which this node has a Pi's day. */

@@ -81,7 +81,7 @@ export class Reports implements Service {
       for (let daysAgo = 1; daysAgo <= (shouldCopy ? REPORT_DAYS : PREPARED_DAYS); daysAgo++) {
         const dayMs = todayMs - daysAgo * DAY_MS;
         const span = [dayMs, dayMs + DAY_MS] as const;
-        if (days.isDeleted(dayMs) || history.isFetching(span)) continue;
+        if (days.isDropped(dayMs) || history.isFetching(span)) continue;
 
         const quality = Math.max(0, ...days.published(dayMs).values());
         if (daysAgo === 1 || (daysAgo <= PREPARED_DAYS && quality > ONLY_HOURS)) {

@@ -21,26 +21,27 @@ async function run(office: MemoryOffice, spanMs: number): Promise<void> {
   for (let ranMs = 0; ranMs < spanMs; ranMs += 25) await office.run(25);
 }
 
-/** Restarts a Pi with a history in which the lab has one reading a day. */
-async function addPast(pi: MemoryPi, days: number): Promise<void> {
+/** Restarts a Pi with a history in which each sensor of the lab has one reading a day. */
+async function addPast(pi: MemoryPi, days: number, sensors = ["old"]): Promise<void> {
   const todayMs = todayOf(pi);
   const readings = Array.from({ length: days }, (_, day) =>
     bucketOf(todayMs - (days - day) * DAY_MS + HOUR_MS, 20),
   );
-  const name = { origin: pi.host.id, sensor: "old", kind: "temperature", room: "lab" } as const;
+  const name = { origin: pi.host.id, kind: "temperature", room: "lab" } as const;
+  const series = sensors.map((sensor) => ({ ...name, sensor, readings }));
   const folder = mkdtempSync(join(pi.office.folder, "past"));
-  writeSeries(join(folder, "history.db"), [{ ...name, readings }], todayMs);
+  writeSeries(join(folder, "history.db"), series, todayMs);
 
   await pi.stop();
   await pi.start(folder);
   await run(pi.office, 30 * SECOND_MS);
 }
 
-async function labWithPast(t: TestContext, days: number) {
+async function labWithPast(t: TestContext, days: number, sensors?: string[]) {
   // Only a trusted office uses SHA-256, as the generated history does.
   const office = new TrustedOffice(t);
   const lab = await office.first();
-  await addPast(lab, days);
+  await addPast(lab, days, sensors);
   return { office, lab };
 }
 
@@ -161,11 +162,15 @@ test("the history stays complete while an hour and a day end", async (t) => {
 });
 
 test("a new Pi with a small card keeps the newest part, says so, and stops fetching", async (t) => {
-  const { office, lab } = await labWithPast(t, 700);
+  // The hourly values alone exceed the card, so the oldest ones are never fetched. The card also
+  // has to hold about 30 KiB of daily summaries for reports.
+  const cardBytes = 112 * 1024;
+  const sensors = Array.from({ length: 12 }, (_, number) => `old-${number}`);
+  const { office, lab } = await labWithPast(t, 400, sensors);
   const { capacity } = SqliteHistory.prototype;
   t.mock.method(SqliteHistory.prototype, "capacity", function (this: SqliteHistory) {
     const isSmall = JSON.stringify(this, ["parts", "path"]).includes("small-pi");
-    return isSmall ? 26 * 1024 : capacity.call(this);
+    return isSmall ? cardBytes : capacity.call(this);
   });
   const small = await office.admit(lab, "small-pi");
   await run(office, 2 * MINUTE_MS);
@@ -173,12 +178,21 @@ test("a new Pi with a small card keeps the newest part, says so, and stops fetch
   const { mock } = t.mock.method(HistoryRequests.prototype, "send");
   await small.stop();
   await small.start(small.context.config.dataDir);
-  await run(office, MINUTE_MS);
-  assert.ok(mock.calls.every(({ arguments: [, sent] }) => sent?.wanted !== "manifest"));
+  await run(office, 3 * MINUTE_MS);
   assert.deepEqual(await chart(small, 100), [100, true]);
 
-  const { complete, progress, outlook } = historyOf(small).space();
+  const { complete, progress, outlook, since, used_bytes } = historyOf(small).space();
   assert.deepEqual([complete, progress, outlook], [false, null, "full"]);
+  assert.ok(used_bytes > 0.8 * cardBytes && used_bytes <= cardBytes, `${used_bytes} bytes`);
+
+  const requests = mock.calls.flatMap(({ arguments: [, sent] }) => sent ?? []);
+  assert.ok(requests.every(({ wanted }) => wanted !== "manifest"));
+
+  const days = requests.filter(
+    ({ wanted, origin }) => wanted === "day" && origin === small.host.id,
+  );
+  const oldestMs = Math.min(...days.map(({ startMs }) => startMs));
+  assert.equal(oldestMs, Date.parse(since ?? ""), "only summaries of kept days are requested");
 });
 
 test("a restarted Pi doesn't wait for the expired minutes of a removed Pi", async (t) => {
