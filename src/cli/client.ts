@@ -86,6 +86,8 @@ interface Answer {
 interface CsvDownload {
   /** False if the Pi lacks readings that it can't fetch, such as those of an offline Pi. */
   readonly isComplete: boolean;
+  /** The period of an export of the history, as RFC 3339 times in the office's time zone. */
+  readonly period: { readonly from: string; readonly to: string } | undefined;
   /**
    * The text in pieces of whole lines, without a byte order mark. It is downloaded as fast as it is
    * read. Reading throws an `ExitError` if the download breaks off.
@@ -175,7 +177,9 @@ export class NodeClient {
       if (status !== 200) throw this.refusal(path, status, parseJson(await readBody(response)));
 
       const isComplete = headers["watercooler-complete"] !== "false";
-      return { isComplete, parts: this.readLines(response) };
+      const [from, to] = String(headers["watercooler-period"] ?? "").split("/");
+      const period = from && to ? { from, to } : undefined;
+      return { isComplete, period, parts: this.readLines(response) };
     } catch (error) {
       throw this.failure(error, timeout.signal);
     } finally {

@@ -3,7 +3,7 @@
 
 import { stringify } from "csv-stringify/sync";
 import { fromCelsius } from "#base/language/degrees";
-import { unitOf } from "#base/readings/kind";
+import { isRoomKind, unitOf } from "#base/readings/kind";
 import { textCell } from "#base/text/csv-cell";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { offsetMs } from "#base/time/week";
@@ -35,15 +35,26 @@ export async function exportCsv(
 
   async function* writeRows() {
     for (const [room, name] of names) {
-      const formatRow = createRowFormatter({ ...query, room }, name, format);
-      for await (const rows of history.rows({ ...query, room })) yield rows.map(formatRow).join("");
+      for (const part of splitByDevice(history, { ...query, room })) {
+        const formatRow = createRowFormatter(part, name, format);
+        for await (const rows of history.rows(part)) yield rows.map(formatRow).join("");
+      }
     }
   }
 
-  // Readings that only an offline Pi has may never arrive, so they don't prevent an export.
-  const headers = { "Watercooler-Complete": String(history.isComplete(span)) };
+  const headers = {
+    // Readings that only an offline Pi has may never arrive, so they don't prevent an export.
+    "Watercooler-Complete": String(history.isComplete(span)),
+    "Watercooler-Period": span.map(createTimeFormatter(format.zone)).join("/"),
+  };
   const fileName = `${query.room ?? query.device ?? "rooms"}-${query.kind}`;
   return csvFile(fileName, HEADING, { headers, rest: writeRows() });
+}
+
+/** A kind such as power has no value for a whole room, so each device gets its own rows. */
+function splitByDevice(history: History, query: HistoryQuery): readonly HistoryQuery[] {
+  if (query.device !== undefined || isRoomKind(query.kind)) return [query];
+  return history.devicesWith(query).map((device) => ({ ...query, device }));
 }
 
 /** Prepares the cells that all rows of a room share, because a file can have millions of rows. */

@@ -21,6 +21,7 @@ import { instant } from "#feature/fields";
 import { Refused } from "#feature/operation";
 import type { Copyable } from "#mesh/store/port";
 import { mayReport } from "../devices/devices.ts";
+import { deviceOfSensor } from "../devices/shared/device-id.ts";
 import { readingsIn, type StoredReading } from "../devices/stored-readings.ts";
 import { sampleTable, sharedSamplesTable } from "../devices/tables.ts";
 import { nodeName } from "../nodes/node-views.ts";
@@ -264,6 +265,12 @@ export class History implements Service {
     const measured = this.charts.seriesOf(subject).map(({ name }) => name);
     const series = [...measured, ...this.imports.charts.listSeries(subject)];
     return [...new Set(series.map(({ room }) => room))].sort();
+  }
+
+  /** Returns the sorted IDs of all devices that have measured a subject, even removed devices. */
+  devicesWith(subject: Subject): readonly string[] {
+    const devices = this.charts.seriesOf(subject).map(({ name }) => deviceOfSensor(name.sensor));
+    return [...new Set(devices)].sort();
   }
 
   /**

@@ -207,12 +207,6 @@ function parseSubjectAndSpan(query: ChartParameters, context: FeatureContext) {
         'with "device".',
     );
   }
-  if (device === undefined && !isRoomKind(kind)) {
-    throw new Refused(
-      400,
-      `Rooms don't have ${kind} readings. Request the history of a device instead.`,
-    );
-  }
 
   return { device, channel, kind, ...parseSpan(query, context, DEFAULT_SPAN_MS) };
 }
@@ -224,6 +218,13 @@ function parseChartQuery(
   roomCount = 1,
 ): HistoryQuery {
   const parsed = parseSubjectAndSpan(query, context);
+  if (query.device === undefined && !isRoomKind(query.kind)) {
+    throw new Refused(
+      400,
+      `Rooms don't have ${query.kind} readings. Request the history of a device, or export them as CSV.`,
+    );
+  }
+
   const spanMs = parsed.toMs - parsed.fromMs;
   const stepsMax = Math.min(POINTS_MAX, Math.ceil(OFFICE_POINTS_MAX / roomCount));
   const stepMs = parseStepMs(query.step) ?? chooseStep(spanMs, Math.min(POINTS_WANTED, stepsMax));
