@@ -22,12 +22,13 @@ const { version }: { version: string } = JSON.parse(
   readFileSync(builtFile("../../package.json"), "utf8"),
 );
 
+const STOP_SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 const interrupt = new AbortController();
 /** Whether the last signal was SIGHUP, which means that the terminal was closed. */
 let isHungUp = false;
 /** Whether this process runs a node, rather than another command. */
 let isNode = false;
-for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
+for (const signal of STOP_SIGNALS) {
   process.on(signal, () => {
     isHungUp = signal === "SIGHUP";
     interrupt.abort();
@@ -78,6 +79,9 @@ export async function main(): Promise<void> {
     homedir: homedir(),
     cwd: process.cwd(),
     signal: interrupt.signal,
+    restoreDefaultSignals: () => {
+      for (const signal of STOP_SIGNALS) process.removeAllListeners(signal);
+    },
     runNode,
     // Import these on demand. Most commands only query a node, and would start several times more
     // slowly if they loaded the node's code.

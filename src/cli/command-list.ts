@@ -64,6 +64,9 @@ export const COMMAND_LIST: Readonly<Record<string, readonly ListedCommand[][]>> 
     inFile(() => import("./commands/office/ask.ts"), {
       ask: "ask a question about your office in plain language",
     }),
+    inFile(() => import("./commands/query/query.ts"), {
+      query: "query your office's present and past with SQL",
+    }),
     inFile(() => import("./commands/office/mcp.ts"), {
       mcp: "run an MCP server that connects an AI assistant to your office",
     }),

@@ -29,6 +29,8 @@ export interface CliDeps {
   readonly cwd: string;
   /** Aborted by Ctrl-C. */
   readonly signal: AbortSignal;
+  /** Makes Ctrl-C end the process at once, even during a computation, instead of aborting `signal`. */
+  restoreDefaultSignals(): void;
   /** Runs a node until `signal` aborts. Returns the exit code. */
   runNode(config: Config, options: NodeRunOptions): Promise<number>;
   /** Runs the demo office until `signal` aborts. Returns the exit code. */

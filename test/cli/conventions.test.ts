@@ -23,6 +23,7 @@ const LISTS_IN_ROOMS = [
   "history",
   "history imports",
   "report",
+  "query",
 ];
 
 const optionsOf = (command: Command) => command.options.map((option) => option.name());

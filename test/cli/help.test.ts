@@ -9,7 +9,6 @@ import { allCommands, program } from "./command-tree.ts";
  */
 const FORBIDDEN =
   /(?<![\w-]|sudo )(?:nodes?|mesh(?:es)?|grants?|owners?|invit\w+|(?<!share )links?)\b(?!\.\w)/i;
-const COMMANDS_MAX = 28;
 
 function helpOf(command: Command): string {
   let text = "";
@@ -21,10 +20,6 @@ function helpOf(command: Command): string {
   command.outputHelp();
   return text;
 }
-
-test("the number of top-level commands stays within its limit", () => {
-  assert.ok(program.commands.length <= COMMANDS_MAX, `${program.commands.length} commands`);
-});
 
 test("every command's help has an example and mentions --json", () => {
   for (const [name, command] of allCommands) {

@@ -22,6 +22,7 @@ export async function runInProcess(
     stdout: (text) => {
       printed.stdout += text;
     },
+    restoreDefaultSignals: () => {},
     flushStdout: async () => {},
     stderr: (text) => {
       printed.stderr += text;

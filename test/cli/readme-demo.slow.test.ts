@@ -1,5 +1,5 @@
-// Runs the demo's commands exactly as the README shows them. They run in a network namespace, in
-// which the default port is always free.
+// Runs the demo's commands exactly as the README and the manual's page about queries show them. They
+// run in a network namespace, in which the default port is always free.
 
 import assert from "node:assert/strict";
 import { execFile, spawn } from "node:child_process";
@@ -7,7 +7,7 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { promisify } from "node:util";
-import { folder } from "../support/cli-harness.ts";
+import { folder, PROGRAM } from "../support/cli-harness.ts";
 import { type Host, Lan, lanMissing } from "../support/lan.ts";
 import { readmeCommands } from "../support/readme.ts";
 import { inRepository } from "../support/repository.ts";
@@ -22,6 +22,7 @@ const CHANGING_FIELDS = ["value", "age_s", "in", "since"];
 const OUTPUTS: Readonly<Record<string, RegExp>> = {
   rooms: /^Kitchen .*\d\d\.\d/m,
   ask: /Meeting room.* \d\d/i,
+  query: /^meeting-room +\d{3}/m,
   targets: /Lab.* 23/,
 };
 
@@ -81,5 +82,13 @@ test("the README's commands start the demo and query it", {
       const expected = OUTPUTS[name] ?? assert.fail(`Add the output of "${command}" to this test.`);
       await until(command, async () => expected.test(await type(command)));
     }
+  }
+
+  const manual = readFileSync(inRepository("docs/query.md"), "utf8");
+  const examples = [...manual.matchAll(/^```sh\nwatercooler (.*?)\n```$/gms)];
+  assert.ok(examples.length > 10);
+  for (const [, example] of examples) {
+    const result = await type(`cd && node "${PROGRAM}" ${example} --json`);
+    assert.notDeepEqual(JSON.parse(result), [], example);
   }
 });

@@ -16,7 +16,6 @@ import { readCsvFiles } from "#base/readings/files/from-disk";
 import { listUnplaced, type UnderstoodFile } from "#base/readings/files/interpret";
 import { DATE_ORDERS, type DateOrder } from "#base/readings/files/times";
 import { isRoomName, ROOM_NAME_LENGTH_MAX } from "#base/text/room-name";
-import { SECOND_MS } from "#base/time/time";
 import { historyImportSchema, importPreviewSchema } from "#office/history/schemas";
 import {
   describePlan,
@@ -38,9 +37,8 @@ import {
 } from "../../filters.ts";
 import { formatCommand, forShell, localTime } from "../../format.ts";
 import { apiAction, type RunWork } from "../../options.ts";
+import { startProgress } from "../../progress.ts";
 import { confirm, hasKeyboard, readLine } from "../../prompt.ts";
-
-const PROGRESS_MS = SECOND_MS;
 
 interface ImportOptions extends NamedColumns, NodeApiOptions {
   readonly yes?: true;
@@ -167,7 +165,8 @@ async function readFiles(
   const columns = room === undefined ? column : [{ pattern: "*", fields: { room } }, ...column];
   const corrections = { ...options, columns, dateOrder };
   const showProgress = startProgress(cli);
-  const onProgress = (path: string, share: number) => showProgress(`Reading ${path}`, share);
+  const onProgress = (path: string, share: number) =>
+    showProgress(formatShare(`Reading ${path}`, share));
 
   try {
     const files = await readCsvFiles(paths, corrections, { signal: cli.signal, onProgress });
@@ -253,7 +252,7 @@ async function uploadFile(
       // In the stage "copying", this Pi has stored the readings, and other Pis are copying them.
       isStored = stage === "copying";
       if (isStored) cli.stderr(`${t("copying")} ...\n`);
-      else showProgress(t("uploading", { file }), share);
+      else showProgress(formatShare(t("uploading", { file }), share));
     });
 
     const [link] = result.import ? listChartLinks(result.import) : [];
@@ -276,16 +275,7 @@ async function uploadFile(
   }
 }
 
-/** Returns a function that prints a share from 0 to 1, but at most once a second. */
-function startProgress(cli: Cli) {
-  let dueMs = performance.now() + PROGRESS_MS;
-  return (task: string, share: number) => {
-    if (performance.now() < dueMs) return;
-
-    dueMs = performance.now() + PROGRESS_MS;
-    cli.stderr(`${task} ... ${Math.round(100 * share)} %\n`);
-  };
-}
+const formatShare = (task: string, share: number) => `${task} ... ${Math.round(100 * share)} %`;
 
 async function listImports(cli: Cli, filters: Filters): Promise<void> {
   const path = await applyFilters(cli, "/v1/imports", filters);

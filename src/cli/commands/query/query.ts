@@ -1,0 +1,125 @@
+// The command that queries the office with SQL. It downloads the tables that a query names, and runs
+// the query on this computer, so no query can block a Pi.
+
+import { existsSync } from "node:fs";
+import { resolve } from "node:path";
+import { text } from "node:stream/consumers";
+import { setFlagsFromString } from "node:v8";
+import { EXIT, ExitError } from "#base/exit";
+import type { Cli } from "../../cli.ts";
+import { addPeriod, addPlaceFilters, fromOption } from "../../filters.ts";
+import { apiCommand, type CommandFile, parseSeconds } from "../../options.ts";
+import { createTable, prepareQuery, saveDatabase, withDatabase } from "./database.ts";
+import { type Selection, TableLoader } from "./loader.ts";
+import { printResult, printTables } from "./output.ts";
+import { QUERY_TABLES, type QueryTable } from "./tables.ts";
+
+const EXAMPLE = 'watercooler query --from -7d "SELECT room, max(max) FROM co2 GROUP BY room"';
+const PERIOD_UNUSED =
+  "The period has no effect, because this query only reads the present. Past readings are in " +
+  'tables such as "temperature" and "co2".\n';
+
+export const commands = {
+  query(command, run) {
+    apiCommand(command, { example: EXAMPLE });
+    addPeriod(addPlaceFilters(command), fromOption("24 hours before --to"))
+      .argument("[sql]", "a SELECT statement for SQLite (default: read it from standard input)")
+      .option(
+        "--step <duration>",
+        "the length of a row of the past (default: a minute, or an hour where only hours are stored)",
+        parseSeconds,
+      )
+      .option("--csv", "print the result as CSV")
+      .option("--tables", "list the tables, with their columns and units")
+      .option("--save <file>", "write all tables to a new SQLite file")
+      .action(run(query));
+  },
+} satisfies CommandFile;
+
+interface QueryOptions extends Selection {
+  readonly csv?: true;
+  readonly tables?: true;
+  readonly save?: string;
+}
+
+async function query(cli: Cli, given: string | undefined, options: QueryOptions): Promise<void> {
+  if (options.csv && cli.json) {
+    throw new ExitError(EXIT.usage, "Use either --csv or --json, not both.");
+  }
+  if ([given, options.tables, options.save].filter((task) => task !== undefined).length > 1) {
+    throw new ExitError(EXIT.usage, "Use only one of these: a query, --tables or --save.");
+  }
+
+  // Millions of short-lived rows would make V8 grow its young generation by tens of megabytes.
+  setFlagsFromString("--semi-space-growth-factor=1");
+
+  if (options.tables) return printTables(cli);
+  if (options.save !== undefined) return saveTables(cli, resolve(cli.cwd, options.save), options);
+
+  // No signal handler can run while SQLite computes, and there is nothing to clean up.
+  cli.restoreDefaultSignals();
+  await runQuery(cli, given ?? (await readQuery()), options);
+}
+
+async function readQuery(): Promise<string> {
+  const sql = process.stdin.isTTY ? "" : await text(process.stdin);
+  if (sql.trim() !== "") return sql;
+
+  throw new ExitError(EXIT.usage, `Specify a query, for example: ${EXAMPLE}`);
+}
+
+function runQuery(cli: Cli, sql: string, options: QueryOptions): Promise<void> {
+  return withDatabase(async (database) => {
+    const { statement, tables } = prepareQuery(database, sql);
+
+    const loader = new TableLoader(cli, database, options);
+    for (const table of tables) await loader.load(table);
+    printPeriod(cli, loader);
+    if ((options.from ?? options.to) !== undefined && tables.every(isOfPresent)) {
+      cli.stderr(PERIOD_UNUSED);
+    }
+
+    if (cli.json) await printResult(cli, statement, "json");
+    else await printResult(cli, statement, options.csv ? "csv" : "table");
+  });
+}
+
+function isOfPresent(table: QueryTable): boolean {
+  return table.source === "list" && !table.filters.includes("from");
+}
+
+function saveTables(cli: Cli, file: string, selection: Selection): Promise<void> {
+  if (existsSync(file)) {
+    throw new ExitError(EXIT.failed, `${file} already exists. Delete it, or choose another name.`);
+  }
+
+  return withDatabase(async (database) => {
+    const loader = new TableLoader(cli, database, selection);
+    const tables: string[] = [];
+    for (const table of QUERY_TABLES) {
+      createTable(database, table);
+      try {
+        await loader.load(table);
+        tables.push(table.name);
+      } catch (error) {
+        // Someone who may not read the first table, `readings`, may not read any.
+        const isHidden = error instanceof ExitError && error.code === EXIT.notAllowed;
+        if (!isHidden || tables.length === 0) throw error;
+
+        database.exec(`DROP TABLE "${table.name}"`);
+        cli.stderr(`The table "${table.name}" is left out, because you may not read it.\n`);
+      }
+    }
+
+    saveDatabase(database, file);
+    printPeriod(cli, loader);
+    cli.report({ file, tables, ...loader.period }, `Saved ${tables.length} tables to ${file}.\n`);
+  });
+}
+
+function printPeriod(cli: Cli, { period }: TableLoader): void {
+  if (period === undefined) return;
+
+  const advice = "For another period, use --from and --to.";
+  cli.stderr(`Loaded the history from ${period.from} to ${period.to}. ${advice}\n`);
+}

@@ -1,0 +1,159 @@
+// The tables that a query can use. Each list of the API is a table of the present, and each kind of
+// reading is a table of the past.
+
+import * as v from "valibot";
+import { isBooleanKind, isRoomKind, KIND_NAMES, type Kind, unitOf } from "#base/readings/kind";
+import { alertSchema, resolvedAlertSchema } from "#office/alerts/schemas";
+import { actuatorSchema } from "#office/control/schemas";
+import { deviceSchema } from "#office/devices/schemas";
+import { hostSchema } from "#office/network/schemas";
+import { nodeSchema } from "#office/nodes/schemas";
+import { personSchema } from "#office/people/schemas";
+import { readingSchema, roomSchema, roomTargetSchema } from "#office/rooms/schemas";
+import { thermostatSchema } from "#office/thermostats/schemas";
+import type { Filters } from "../../filters.ts";
+
+export type ColumnType = "text" | "time" | "number" | "integer" | "boolean" | "json";
+
+export interface QueryColumn {
+  readonly name: string;
+  readonly type: ColumnType;
+  readonly description: string;
+}
+
+export interface ListTable {
+  readonly source: "list";
+  readonly name: string;
+  readonly columns: readonly QueryColumn[];
+  readonly path: string;
+  /** The filters that the list's route accepts. */
+  readonly filters: readonly (keyof Filters)[];
+}
+
+export interface PastTable {
+  readonly source: "history";
+  readonly name: Kind;
+  readonly columns: readonly QueryColumn[];
+}
+
+export type QueryTable = ListTable | PastTable;
+
+const PLACE = ["room", "floor", "building"] as const;
+
+/** Each column's `sql` computes it from a row of the CSV export, whose times are local. */
+export const PAST_COLUMNS = [
+  {
+    name: "time",
+    type: "time",
+    sql: convertTime("@time"),
+    description: "The start of the row in UTC, such as 2026-11-21 08:00:00Z.",
+  },
+  {
+    name: "day",
+    type: "text",
+    sql: "substr(@time, 1, 10)",
+    description: "The date in the office's time zone, such as 2026-11-21.",
+  },
+  {
+    name: "hour",
+    type: "integer",
+    sql: "substr(@time, 12, 2)",
+    description: "The hour in the office's time zone, from 0 to 23.",
+  },
+  {
+    name: "weekday",
+    type: "integer",
+    sql: "strftime('%u', substr(@time, 1, 10))",
+    description: "The weekday in the office's time zone, from 1 for Monday to 7 for Sunday.",
+  },
+  {
+    name: "room",
+    type: "text",
+    sql: "nullif(@room, '')",
+    description: "The room's key, such as meeting-room.",
+  },
+  {
+    name: "device",
+    type: "text",
+    sql: "nullif(@device, '')",
+    description: "The device's ID, in the tables that have rows for each device.",
+  },
+  { name: "value", type: "number", sql: "@value", description: "The mean." },
+  { name: "min", type: "number", sql: "@min", description: "The lowest value." },
+  { name: "max", type: "number", sql: "@max", description: "The highest value." },
+  { name: "unit", type: "text", sql: "@unit", description: "The unit of these three values." },
+  {
+    name: "duration_s",
+    type: "number",
+    sql: "@duration_s",
+    description: "The seconds that the readings cover. Rows can differ in length.",
+  },
+] as const satisfies readonly (QueryColumn & { readonly sql: string })[];
+
+export const QUERY_TABLES: readonly QueryTable[] = [
+  declareList("readings", readingSchema, PLACE),
+  declareList("rooms", roomSchema, PLACE),
+  declareList("people", personSchema, PLACE),
+  declareList("network", hostSchema, []),
+  declareList("devices", deviceSchema, PLACE),
+  declareList("nodes", nodeSchema, PLACE),
+  declareList("targets", roomTargetSchema, PLACE),
+  declareList("thermostats", thermostatSchema, PLACE),
+  declareList("actuators", actuatorSchema, PLACE),
+  declareList("alerts", alertSchema, PLACE),
+  declareList("resolved_alerts", resolvedAlertSchema, [...PLACE, "from", "to"]),
+  ...KIND_NAMES.map((name): PastTable => ({ source: "history", name, columns: PAST_COLUMNS })),
+];
+
+/**
+ * Returns the SQL that converts an RFC 3339 time to UTC. SQLite compares times as texts, so they
+ * need a space instead of the "T", like the result of `datetime('now')`.
+ */
+export function convertTime(parameter: string): string {
+  return `datetime(${parameter}) || 'Z'`;
+}
+
+/** Returns the unit of a kind's table, and says what its rows mean. */
+export function describeKind(kind: Kind) {
+  const rows = `Rows for each ${isRoomKind(kind) ? "room" : "device"}.`;
+  return { unit: unitOf(kind), description: `${rows} ${describeValue(kind)}`.trim() };
+}
+
+function describeValue(kind: Kind): string {
+  if (kind === "energy") return "The value is a meter's running total, so add up its increases.";
+  if (!isBooleanKind(kind)) return "";
+
+  const state = kind === "contact" ? "closed" : "true";
+  return `The value is the share of the time in which the state was ${state}, from 0 to 1.`;
+}
+
+function declareList(
+  name: string,
+  { entries }: { readonly entries: Readonly<Record<string, v.GenericSchema>> },
+  filters: ListTable["filters"],
+): ListTable {
+  const columns = Object.entries(entries).map(([field, schema]) => describeField(field, schema));
+  return { source: "list", name, columns, path: `/v1/${name.replaceAll("_", "-")}`, filters };
+}
+
+function describeField(name: string, schema: v.GenericSchema): QueryColumn {
+  const description = v.getDescription(schema);
+  if (!("wrapped" in schema))
+    return { name, type: findType(schema), description: description ?? "" };
+
+  // An optional or nullable field wraps the schema of its value.
+  const inner = describeField(name, schema.wrapped as v.GenericSchema);
+  return { ...inner, description: description ?? inner.description };
+}
+
+/** A field that allows several types, such as a reading's number or boolean, gets the first. */
+function findType(schema: v.GenericSchema): ColumnType {
+  const { format }: { format?: string } = v.getMetadata(schema);
+  if (format === "date-time") return "time";
+
+  // Valibot describes what it expects as in `string`, `true` or `(number | boolean)`.
+  const { expects } = schema;
+  if (/^\(?(string|")/.test(expects)) return "text";
+  if (/^\(?number/.test(expects)) return "number";
+  return /^(boolean|true)$/.test(expects) ? "boolean" : "json";
+}

@@ -1,0 +1,164 @@
+// Tests the command `query` with a real node, and its failures with a fake one.
+// `readme-demo.slow.test.ts` runs the manual's queries.
+
+import assert from "node:assert/strict";
+import { readdirSync, readFileSync } from "node:fs";
+import type { ServerResponse } from "node:http";
+import { join } from "node:path";
+import test from "node:test";
+import SQLite from "better-sqlite3";
+import { QUERY_TABLES } from "#cli/commands/query/tables";
+import { assertFailed, fakeNode, folder, refusing, run, start } from "../support/cli-harness.ts";
+import { RealOffice } from "../support/real-office.ts";
+import { inRepository } from "../support/repository.ts";
+import { until } from "../support/until.ts";
+
+const PERIOD = { "watercooler-period": "2026-10-25T00:00:00+02:00/2026-10-26T00:00:00+01:00" };
+/** In Berlin, the hour from 02:00 was repeated on this Sunday. */
+const EXPORT = `time,room,kind,value,min,max,unit,duration_s,room_name,device
+2026-10-25T00:00:00+02:00,lab,co2,900,800,950,ppm,3600,"Lab, old",
+2026-10-25T02:00:00+02:00,lab,co2,1100,1000,1200,ppm,3600,"Lab, old",
+2026-10-25T02:00:00+01:00,lab,co2,1100,1000,1200,ppm,1800,"Lab, old",
+`;
+
+const EMPTY_LISTS = Object.fromEntries(
+  QUERY_TABLES.flatMap((table) => (table.source === "list" ? [[table.path, []]] : [])),
+);
+
+const exporting = (headers: Record<string, string>) => (_: unknown, response: ServerResponse) =>
+  response.writeHead(200, headers).end(EXPORT);
+
+test("every list has the fields and the filters of its route", () => {
+  const api = JSON.parse(readFileSync(inRepository("dist/app/openapi.json"), "utf8"));
+  for (const table of QUERY_TABLES) {
+    if (table.source !== "list") continue;
+
+    const { parameters, responses } = api.paths[table.path].get;
+    const { items } = responses[200].content["application/json"].schema;
+    const { properties } = api.components.schemas[items.$ref.split("/").at(-1)];
+    assert.deepEqual(
+      table.columns.map(({ name }) => name),
+      Object.keys(properties),
+    );
+
+    const accepted = parameters
+      .map(({ name }: { name: string }) => name)
+      .filter((name: string) => /^(room|floor|building|from|to)$/.test(name));
+    assert.deepEqual(table.filters, accepted);
+  }
+});
+
+test("--save writes every table of a real node, and overwrites nothing", async (context) => {
+  const [pi = assert.fail()] = (await RealOffice.start(context, ["lab"])).nodes;
+  await pi.cli("send", "lab", "temperature", "21.5");
+  const directory = folder(context);
+  const file = join(directory, "office.sqlite");
+
+  const saved = await pi.cli("query", "--save", file);
+  assert.equal(saved.code, 0, saved.stderr);
+  assert.match((await pi.cli("query", "--save", file)).stderr, /already exists/);
+  assert.deepEqual(readdirSync(directory), ["office.sqlite"]);
+
+  const database = new SQLite(file, { readonly: true });
+  context.after(() => database.close());
+  const select = (sql: string) => database.prepare(sql).pluck().all();
+  assert.deepEqual(
+    select("SELECT name FROM sqlite_schema WHERE type = 'table'"),
+    QUERY_TABLES.map(({ name }) => name),
+  );
+  assert.deepEqual(
+    select("SELECT value FROM readings WHERE NOT stale AND at < datetime('now', '1 second')"),
+    [21.5],
+  );
+  assert.deepEqual(select("SELECT readings ->> '$.temperature.value' FROM rooms"), [21.5]);
+});
+
+test("the past has local days and hours, and all its tables share one period", async (context) => {
+  const { url, asked } = await fakeNode(context, { "*": exporting(PERIOD) });
+  const command = start(context, ["query", "--csv", "--node", url]);
+  command.child.stdin?.end(`SELECT min(time) AS first, day, hour, weekday, sum(duration_s) / 3600 AS h
+    FROM CO2 WHERE device IS NULL AND time IN (SELECT time FROM temperature) GROUP BY hour;`);
+  const { stdout, stderr } = await command.ended;
+
+  assert.deepEqual(stdout.replaceAll('"', "").trim().split("\n"), [
+    "first,day,hour,weekday,h",
+    "2026-10-24 22:00:00Z,2026-10-25,0,7,1",
+    "2026-10-25 00:00:00Z,2026-10-25,2,7,1.5",
+  ]);
+  assert.match(stderr, /Loaded the history from 2026-10-25.* to 2026-10-26/);
+  assert.match(asked[1] ?? "", /from=2026-10-25.*to=2026-10-26/);
+});
+
+test("JSON keeps columns with the same name, in a result of any length", async () => {
+  for (const count of [0, 1_000, 1_001]) {
+    const sql = `WITH n(a) AS (SELECT 1 UNION ALL SELECT 1 FROM n) SELECT a, a FROM n LIMIT ${count}`;
+    const { stdout } = await run(["query", "--json", sql]);
+    assert.deepEqual(JSON.parse(stdout), Array(count).fill({ a: 1, "a:1": 1 }));
+  }
+});
+
+test("mistakes and writes are refused before anything is downloaded", async (context) => {
+  const { url, asked } = await fakeNode(context, {});
+  const directory = folder(context);
+  const refusals = {
+    "SELECT * FROM room": /These tables exist: readings, rooms, .*co2/,
+    "SELECT ppm FROM co2": /"co2" has these columns: time, .*duration_s/,
+    "SELECT in FROM people": /\[in\]/,
+    "SELECT ?": /parameter/,
+    "SELECT 1; SELECT 2": /more than one statement/,
+    "DELETE FROM rooms RETURNING room": /can't change anything/,
+    "ATTACH 'a.db' AS a": /can't change anything/,
+    "VACUUM INTO 'b.db'": /can't change anything/,
+  };
+
+  for (const [sql, expected] of Object.entries(refusals)) {
+    const { code, stderr } = await run(["query", "--node", url, sql], {}, directory);
+    assert.equal(code, 2, sql);
+    assert.match(stderr, expected);
+  }
+  assert.deepEqual([...asked, ...readdirSync(directory)], []);
+});
+
+test("a table that doesn't arrive completely gives no result and no file", async (context) => {
+  const breakOff = (_: unknown, response: ServerResponse) =>
+    response.writeHead(200, PERIOD).write(EXPORT, () => response.destroy());
+  const failures = [
+    [breakOff, /interrupted/],
+    [refusing(503, "This Pi is still fetching the history."), /still fetching/],
+    [exporting({ ...PERIOD, "watercooler-complete": "false" }), /readings are missing/],
+    [exporting({}), /too old/],
+  ] as const;
+  const directory = folder(context);
+
+  for (const [answer, expected] of failures) {
+    const { url } = await fakeNode(context, { ...EMPTY_LISTS, "*": answer });
+    for (const task of [["SELECT count(*) FROM co2"], ["--save", "office.sqlite"]]) {
+      const { code, stdout, stderr } = await run(["query", "--node", url, ...task], {}, directory);
+      assert.notEqual(code, 0);
+      assert.match(stderr, expected);
+      assert.equal(stdout, "");
+    }
+  }
+  assert.deepEqual(readdirSync(directory), []);
+});
+
+test("hidden people fail a query, and are left out of a saved file", async (context) => {
+  const hidden = { "/v1/people": refusing(403, "People are private.") };
+  const { url } = await fakeNode(context, { ...EMPTY_LISTS, ...hidden, "*": exporting(PERIOD) });
+  assertFailed(await run(["query", "--node", url, "SELECT * FROM people"]), 77, /private/);
+
+  const saved = await run(["query", "--node", url, "--json", "--save", "a"], {}, folder(context));
+  assert.match(saved.stderr, /"people" is left out/);
+  assert.equal(JSON.parse(saved.stdout).tables.length, QUERY_TABLES.length - 1);
+});
+
+test("Ctrl-C ends an endless query, and leaves no file", async (context) => {
+  const { url } = await fakeNode(context, { "*": exporting(PERIOD) });
+  const directory = folder(context);
+  const sql = "WITH n(a) AS (SELECT value FROM co2 UNION SELECT a + 1 FROM n) SELECT max(a) FROM n";
+  const command = start(context, ["query", "--node", url, sql], { TMPDIR: directory }, directory);
+  await until("the query runs", () => command.stderr.includes("Loaded"));
+
+  assert.equal((await command.interrupt()).signal, "SIGINT");
+  assert.deepEqual(readdirSync(directory), []);
+});
