@@ -1,4 +1,4 @@
-// Chooses the dashboard page to link to when Watercooler can't fully answer someone's question.
+// Chooses the page to link to when Watercooler can't fully answer someone's question.
 //
 // Single words decide the page, so this also works for questions that the grammar doesn't
 // understand. `question.has(...)` checks whether any word has one of the given meanings. For
@@ -22,8 +22,16 @@ export function chooseLink(
   phrasing: Phrasing,
 ): AnswerDocument["link"] {
   const question = new Sentence(terms, readTime(terms, view).time);
-  const page = findPageOfTopic(question, view) ?? findPageOfRooms(question, view);
+  const pageOfTopic = findPageOfTopic(question, view);
+  const page = pageOfTopic ?? findPageOfRooms(question);
   if (page === undefined) return undefined;
+
+  // A weekday is always parsed as the most recent one. But "is a room free on Thursday" is about
+  // the future, so a word such as "is" overrules that.
+  const isPast = question.time.tense === "past" && !question.has("be", "future");
+  if (isPast && pageOfTopic === undefined) {
+    return { text: phrasing.text("seeQueries"), path: "/manual/query.html" };
+  }
 
   const [text, route] = page;
   return {
@@ -44,7 +52,7 @@ function findPageOfTopic(question: Sentence, view: AskView): Page | undefined {
 }
 
 /** Finds the page that shows the readings, devices or use of one room or of all rooms. */
-function findPageOfRooms(question: Sentence, view: AskView): Page | undefined {
+function findPageOfRooms(question: Sentence): Page | undefined {
   const [room, otherRoom] = question.rooms;
   if (room !== undefined && otherRoom === undefined)
     return ["seeRoom", `room/${encodeURIComponent(room)}`];
@@ -53,12 +61,6 @@ function findPageOfRooms(question: Sentence, view: AskView): Page | undefined {
   const isAboutUse = question.has("free", "taken", "booked", "find");
   const isAboutPeople =
     question.has("who", "anyone", "everyone", "nobody", "lockUp") || question.kind === "count";
-  // A weekday is always parsed as the most recent one. But "is a room free on Thursday" is about
-  // the future, so a word such as "is" overrules that.
-  const isPast = question.time.tense === "past" && !question.has("be", "future");
-  if (isPast && (isAboutUse || isAboutPeople || question.has("actuator")))
-    return findReport(question, view);
-  if (isPast && question.kind !== undefined) return ["seeHistory", "compare"];
 
   if (question.has("actuator")) return ["seeDevices", "devices"];
   if (isAboutUse) return ["seeAvailability", ""];

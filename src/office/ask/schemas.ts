@@ -46,8 +46,8 @@ export const answerSchema = v.object({
   ),
   link: optionalField(
     v.object({ text: v.string(), path: v.string() }),
-    "The dashboard page to open if the answer is missing or incomplete. Append `path` to the " +
-      "address of any Pi.",
+    "The page of the dashboard or the manual to open if the answer is missing or incomplete. " +
+      "Append `path` to the address of any Pi.",
   ),
   sources: optionalField(list(nodeId), "The Pis that provided the readings."),
 });

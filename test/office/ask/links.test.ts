@@ -1,24 +1,26 @@
-// Tests that a missing or incomplete answer links to the dashboard page that has the rest.
+// Tests that a missing or incomplete answer links to the page that has the rest.
 
 import assert from "node:assert/strict";
 import test from "node:test";
 import { answerQuestion } from "#office/ask/ask";
 import { OFFICE } from "./office.ts";
 
+const QUERIES = "/manual/query.html";
 /** It is Tuesday of week 48 in the office. */
 const LINKS = [
   ["When is the next meeting in the meeting room?", "/#/room/meeting-room"],
-  ["How busy was the office on Thursday?", "/#/report/2026-W47"],
-  ["How busy was the office yesterday?", "/#/report/2026-W48"],
+  ["How busy was the office on Thursday?", QUERIES],
+  ["How busy was the office yesterday?", QUERIES],
   ["Is there a room free at 3pm?", "/#/"],
   ["Is there a room free at 5pm?", "/#/"],
   ["Did someone leave a window open?", "/#/devices"],
   ["Which batteries need replacing?", "/#/devices"],
-  ["Was the heating on over the weekend?", "/#/report/2026-W47"],
-  ["Was the heating on in the lab last night?", "/#/room/lab"],
-  ["Was it warmer yesterday?", "/#/compare"],
+  ["Was the heating on over the weekend?", QUERIES],
+  ["Was the heating on in the lab last night?", QUERIES],
+  ["Was it warmer yesterday?", QUERIES],
+  ["How much energy did the zeppelin use on Thursday?", "/#/report/2026-W47"],
   ["Will Ana be in tomorrow?", "/#/people"],
-  ["O aquecimento esteve ligado ontem?", "/#/report/2026-W48"],
+  ["O aquecimento esteve ligado ontem?", QUERIES],
   ["free rooms", undefined],
   ["tell me a joke", undefined],
 ] as const;
