@@ -1,6 +1,8 @@
 // Clocks, and the figures that Linux keeps of a process.
+import { execFile } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
+import { promisify } from "node:util";
 
 /** Enough for a busy machine. */
 const WAIT_MS_MAX = 240_000;
@@ -75,6 +77,13 @@ export function processorMs({ pid }: Running): number {
   const threadNs = (thread: string) =>
     Number(readFileSync(`/proc/${pid}/task/${thread}/schedstat`, "utf8").split(" ")[0]);
   return sum(readdirSync(`/proc/${pid}/task`).map(threadNs)) / 1e6;
+}
+
+/** Runs Node.js with these arguments, and returns its processor time in ms. */
+export async function measureNode(...args: string[]): Promise<number> {
+  const script = 'LC_ALL=C; TIMEFORMAT="%3U %3S"; time "$0" "$@" 2>&1';
+  const { stderr } = await promisify(execFile)("bash", ["-c", script, process.execPath, ...args]);
+  return 1_000 * sum(stderr.split(" ").map(Number));
 }
 
 /** Measures how much of a core a process uses, in percent. */

@@ -52,6 +52,11 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
     minutes: 0.5,
     load: () => import("./office/start.ts"),
   },
+  query: {
+    about: "SQL queries over the present, and over the hourly year of 60 rooms",
+    minutes: 1,
+    load: () => import("./office/query.ts"),
+  },
   paint: {
     about: "the dashboard's first reading with 5 and 300 rooms; needs Chromium",
     minutes: 1.5,

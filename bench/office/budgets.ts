@@ -1,13 +1,11 @@
 // The budgets that need no long measurement.
-import { execFile } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";
-import { promisify } from "node:util";
 import { launch } from "#test/dashboard/chromium";
 import { tab } from "#test/dashboard/large-office";
 import { PROGRAM } from "#test/support/cli-harness";
 import { RealOffice } from "#test/support/real-office";
 import { WATCH } from "../dashboard/paint.ts";
-import { exactProcessorMs, median, nowMs, sum } from "../measuring.ts";
+import { exactProcessorMs, measureNode, median, nowMs, sum } from "../measuring.ts";
 import { reportGoal, rounded } from "../report.ts";
 import { type Pi, startPis } from "../service.ts";
 import { type DemoPi, startDemoPi } from "./demo-pi.ts";
@@ -60,13 +58,6 @@ async function measureCommand({ api = "" }: Pi): Promise<void> {
 
   const detail = `${rounded(median(command))} against ${rounded(median(empty))} ms`;
   reportGoal("command", median(command) / median(empty), detail);
-}
-
-/** Runs Node.js with these arguments, and returns its processor time in ms. */
-async function measureNode(...args: string[]): Promise<number> {
-  const script = 'LC_ALL=C; TIMEFORMAT="%3U %3S"; time "$0" "$@" 2>&1';
-  const { stderr } = await promisify(execFile)("bash", ["-c", script, process.execPath, ...args]);
-  return 1_000 * sum(stderr.split(" ").map(Number));
 }
 
 async function measureReports(): Promise<void> {
