@@ -9,6 +9,7 @@ import { connect } from "node:net";
 import * as v from "valibot";
 import { problemSchema } from "#api/schemas";
 import { EXIT, ExitError } from "#base/exit";
+import { renameFormerFields } from "#base/former-fields";
 import { explainFailure, failureCode } from "#base/network/connection-failure";
 import type { InputMistake } from "#base/settings/mistake";
 import { asSentence } from "#base/text/as-sentence";
@@ -46,7 +47,7 @@ export class ApiError extends ExitError {
 }
 
 function errorsIn(document: unknown): readonly InputMistake[] {
-  const parsed = v.safeParse(problemSchema, visibleDocument(document));
+  const parsed = v.safeParse(v.pick(problemSchema, ["errors"]), visibleDocument(document));
   return parsed.success ? (parsed.output.errors ?? []) : [];
 }
 
@@ -164,7 +165,7 @@ export class NodeClient {
     const isAnswer = (status >= 200 && status < 300) || (status === 503 && isHealth);
     if (!isAnswer) throw this.refusal(path, status, document);
     if (document === undefined && status !== 204) throw this.unexpected(path);
-    return document;
+    return renameFormerFields(document);
   }
 
   /** Starts to download a CSV file of any size. Throws an `ExitError` if the Pi refuses. */

@@ -45,7 +45,7 @@ export class ConnectionWatch {
       )
       .map((connection) => ({
         ...connection,
-        is_new: isRecent && !hasConnection(this.beforeChange, connection),
+        new: isRecent && !hasConnection(this.beforeChange, connection),
       }));
   }
 }

@@ -20,7 +20,7 @@ const halfSchema = v.object({
   ),
 });
 
-const connectionSchema = v.object({ from: nodeId, to: nodeId, is_new: v.boolean() });
+const connectionSchema = v.object({ from: nodeId, to: nodeId, new: v.boolean() });
 
 const heaterSchema = v.object({
   node: nodeId,

@@ -2,7 +2,6 @@
 // returns a single item of that list.
 
 import * as v from "valibot";
-import { itemGone } from "#base/problems/refusals";
 import { described, list, textParameter } from "./fields.ts";
 import { type Call, type ListFilter, type Operation, operation, Refused } from "./operation.ts";
 
@@ -53,8 +52,7 @@ export function listOperations<T, S extends v.GenericSchema>(
         const text = String(call.params[field]);
         const wanted = item.resolve?.(text, call.context) ?? text;
         const found = declared.read(call, feature).find((candidate) => candidate[field] === wanted);
-        if (found === undefined)
-          throw new Refused(404, itemGone(`${notFoundMessage} See GET ${path}.`));
+        if (found === undefined) throw new Refused(404, `${notFoundMessage} See GET ${path}.`);
         return found;
       },
     }),

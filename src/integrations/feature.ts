@@ -7,7 +7,6 @@
 
 import * as v from "valibot";
 import { diagnosisFields, englishOf } from "#base/problems/diagnosis";
-import { itemGone } from "#base/problems/refusals";
 import type { Feature } from "#feature/feature";
 import { list, textParameter } from "#feature/fields";
 import { operation, Refused } from "#feature/operation";
@@ -55,7 +54,7 @@ export const integrationsFeature: Feature<IntegrationsService> = {
       },
       async run({ params, caller }, integrations: IntegrationsService) {
         const sent = await integrations.test(params.name);
-        if (sent === undefined) throw new Refused(404, itemGone(UNKNOWN_DESTINATION));
+        if (sent === undefined) throw new Refused(404, UNKNOWN_DESTINATION);
 
         caller.record("test-notification", { name: params.name });
         const delivered = sent.outcome === "delivered";

@@ -77,7 +77,7 @@ test("the node document reports the uptime, and the mesh document the connection
 
   const self = await lab.call<SelfDocument>("GET /v1/nodes/self/status");
   assert.equal(self.uptime_s, 61.2);
-  assert.equal(self.started, instant(lab.context.clock.wallMs() - 61_234));
+  assert.equal(self.started_at, instant(lab.context.clock.wallMs() - 61_234));
 
   const mesh = await lab.call<MeshDocument>("GET /v1/mesh");
   assert.deepEqual(mesh.broadcast, { eager: [hall.context.self], lazy: [] });

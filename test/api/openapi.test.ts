@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
+import { DEFAULT_CODES } from "#api/schemas";
 import { FEATURES } from "#daemon/features";
 import { demoFeature } from "#demo/feature";
 import { describeApi } from "#openapi/describe-api";
@@ -118,4 +119,32 @@ test("summaries are imperative phrases, and response descriptions are punctuated
       }
     }
   }
+});
+
+test("every error has a code, and every error status has a default code", () => {
+  assert.ok(Object(description.components.schemas.Problem).required.includes("code"));
+
+  const operations = Object.values(description.paths).flatMap((methods) => Object.values(methods));
+  const statuses = new Set(operations.flatMap(({ responses }) => Object.keys(responses)));
+  assert.deepEqual(
+    [...statuses].filter((status) => Number(status) >= 400 && !(status in DEFAULT_CODES)),
+    [],
+  );
+});
+
+function listFieldNames(part: unknown): string[] {
+  if (typeof part !== "object" || part === null) return [];
+
+  const ownNames = Object.keys(Object(part).properties ?? {});
+  return [...ownNames, ...Object.values(part).flatMap(listFieldNames)];
+}
+
+test("no field is spelled both with and without is_ or _at", () => {
+  const names = new Set(listFieldNames(description));
+  for (const name of ["complete", "deleted", "new", "started_at"]) assert.ok(names.has(name), name);
+
+  assert.deepEqual(
+    [...names].filter((name) => names.has(`is_${name}`) || names.has(`${name}_at`)),
+    [],
+  );
 });

@@ -359,3 +359,13 @@ test("a visitor can read, but can't send readings", async (context) => {
   assert.match(refused.headers["www-authenticate"] ?? "", /^Bearer/);
   assert.equal(pushed().length, 0);
 });
+
+test("an error has the default code for its status, unless it has a specific one", async (context) => {
+  const { port } = await serve(context);
+  const readCode = async (path: string, headers = {}) =>
+    (await ask(port, path, { headers })).json().code;
+
+  assert.equal(await readCode("/v1/rooms", { authorization: "Bearer unknown" }), "unauthorized");
+  assert.equal(await readCode("/v1/devices/unknown"), "not-found");
+  assert.equal(await readCode("/v1/rooms?building=Boston"), "no-buildings");
+});

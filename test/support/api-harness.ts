@@ -194,6 +194,7 @@ export function assertProblem(reply: Reply, status: number, detail: RegExp): voi
   assert.equal(document.status, status);
   assert.equal(document.type, "about:blank");
   assert.equal(typeof document.title, "string");
+  assert.equal(typeof document.code, "string");
   assert.match(String(document.detail), detail);
   assert.doesNotMatch(reply.text, /\bat .*\.[jt]s:\d+/);
 }

@@ -101,7 +101,7 @@ export const SELF = {
   name: "lab",
   room: "lab",
   version: "1.0.0",
-  started: "2026-11-21T08:00:00.000Z",
+  started_at: "2026-11-21T08:00:00.000Z",
   uptime_s: 60,
   addresses: [],
   office_url: null,

@@ -8,7 +8,7 @@ import { codesOf } from "#base/problems/diagnosis";
 import { refusal } from "#base/problems/refusals";
 import { visibleJson } from "#base/text/visible-text";
 import { Refused } from "#feature/operation";
-import type { ErrorResponse } from "../schemas.ts";
+import { DEFAULT_CODES, type ErrorResponse } from "../schemas.ts";
 import { SEND_JSON } from "./body.ts";
 
 const PROBLEM_HEADERS = {
@@ -76,7 +76,8 @@ function encodeError({ status, message, diagnosis, errors }: Refused): Buffer {
     status,
     title: STATUS_CODES[status] ?? "Error",
     detail: message,
-    // These codes let the dashboard translate the message.
+    code: DEFAULT_CODES[status] ?? "error",
+    // A specific code replaces the default, and lets the dashboard translate the message.
     ...codesOf(diagnosis),
     ...(errors && { errors }),
   };

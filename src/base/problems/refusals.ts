@@ -22,14 +22,6 @@ export function refusalIn(language: LanguageCode, why: Diagnosis): string {
   return translateCoded("refusals", language, why);
 }
 
-/**
- * Explains that an ID is unknown. `text` tells an API client where to find valid IDs. The dashboard
- * only sends IDs that it has listed, so it says instead that someone has removed the item.
- */
-export function itemGone(text: string): CodedDiagnosis {
-  return { code: "gone", values: {}, text };
-}
-
 /** Creates the error for a function that returns its refusal instead of throwing it. */
 export function refusedWrite(
   status: WriteRefusal["status"],

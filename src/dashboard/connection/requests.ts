@@ -7,6 +7,7 @@
 
 import type { TFunction } from "i18next";
 import type { ErrorResponse } from "#api/schemas";
+import { renameFormerFields } from "#base/former-fields";
 import { languageOfTexts } from "#base/language/translate";
 import { type DiagnosisCodes, withCodes } from "#base/problems/diagnosis";
 import { refusalIn } from "#base/problems/refusals";
@@ -219,7 +220,7 @@ export async function resultOf<T = unknown>(request: Promise<Response>): Promise
     const text = await reply.text();
     if (!reply.ok) return parseFailure(reply.status, text);
 
-    const document: unknown = text === "" ? undefined : JSON.parse(text);
+    const document = text === "" ? undefined : renameFormerFields(JSON.parse(text));
     const etag = reply.headers.get("etag");
     return { ok: true, document: document as T, ...(etag !== null && { etag }) };
   } catch {
@@ -251,7 +252,8 @@ function parseFailure(status: number, body: string): FailedRequest {
 export function errorText(failed: FailedRequest, t: TFunction<"common">): string {
   if (failed.status === NO_ANSWER) return t("noAnswer");
   if (failed.status === CHANGED_MEANWHILE) return t("changedMeanwhile");
-  if (failed.codes?.code === "gone") return t("goneMeanwhile");
+  // The dashboard only sends IDs that it has listed, so someone must have removed the item.
+  if (failed.codes?.code === "not-found") return t("goneMeanwhile");
   if (lacksPermission(failed) && !isSignedIn()) return t("signInFirst");
 
   const text = refusalIn(languageOfTexts(t), withCodes(failed.detail, failed.codes));

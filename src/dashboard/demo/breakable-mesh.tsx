@@ -19,7 +19,8 @@ export function BreakableMesh({ office }: { office: LiveOffice }) {
   const demo = controls !== undefined && controls.state.nodes.length > 1 ? controls : undefined;
   const actionOf = demo && ((pi: NodeDocument) => <PowerButton pi={pi} demo={demo} />);
   const partitioned = usePartitionedMesh(demo?.state, office.self.name);
-  const newConnections = demo?.state.connections.filter(({ is_new }) => is_new).map(endsOf) ?? [];
+  const newConnections =
+    demo?.state.connections.filter((connection) => connection.new).map(endsOf) ?? [];
   return (
     <div class={demo && "demo-mesh"}>
       <MeshPicture

@@ -49,7 +49,7 @@ function ConflictPanel({ conflict, office }: PanelProps) {
 
   const describeValue = (side: "kept" | "lost") => {
     const value = conflictValue(conflict, side, [...office.nodes.values()], locale.t("removedPi"));
-    if (side === "kept" && conflict.is_deleted) {
+    if (side === "kept" && conflict.deleted) {
       const { name, field } = conflict;
       return name && field ? t("itemDeleted", { name }) : t("deleted");
     }

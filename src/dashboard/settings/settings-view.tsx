@@ -70,7 +70,7 @@ export function SettingsView({ office, page, part }: Props) {
             </AccessPage>
           ) : (
             <>
-              {loaded?.stored.is_complete === false && <HowToGetPermission to="administer" />}
+              {loaded?.stored.complete === false && <HowToGetPermission to="administer" />}
               {sections}
             </>
           )}
@@ -120,9 +120,9 @@ function Sections({ page, part, settings }: PageProps & { readonly part: string 
   if (loaded === undefined) return status;
 
   // The Pi only sends the integrations' settings to administrators. For everyone else,
-  // `is_complete` is false, and those sections are hidden.
+  // `complete` is false, and those sections are hidden.
   const readable = SETTINGS_SECTIONS[page].filter(
-    (section) => loaded.stored.is_complete || !isIntegrationSetting(section),
+    (section) => loaded.stored.complete || !isIntegrationSetting(section),
   );
   return (
     <form

@@ -5,7 +5,7 @@
 // by setting.
 //
 // Only administrators can read the settings of integrations. For everyone else, the Pi leaves them
-// out and sets `is_complete` to false.
+// out and sets `complete` to false.
 
 import { useState } from "preact/hooks";
 import { mappingOf, patchBetween, type Values, withValue } from "#base/settings/values";
@@ -89,7 +89,7 @@ export function useSettings(texts: SettingsTexts, office: LiveOffice) {
         // If the session has expired, the integrations are missing from `latest`. Take them from
         // `base`, so that they don't look as if someone had deleted them.
         const hidden = Object.entries(base).filter(
-          ([name]) => !latest.is_complete && isIntegrationSetting(name),
+          ([name]) => !latest.complete && isIntegrationSetting(name),
         );
         replaced = { ...Object.fromEntries(hidden), ...latest.values };
         return replaced;
@@ -115,7 +115,7 @@ export function useSettings(texts: SettingsTexts, office: LiveOffice) {
   const edit = (section: string, value: unknown) => {
     const base = { ...Object.fromEntries(newlyReadable), ...(draft?.base ?? stored) };
     const next = withValue(values, [section], value);
-    const isComplete = loaded?.stored.is_complete === true;
+    const isComplete = loaded?.stored.complete === true;
     const isChanged = patchBetween(base, next) !== undefined;
 
     settingsDraft.set(isChanged ? { base, values: next, isComplete } : undefined);

@@ -3,7 +3,7 @@
 
 import * as v from "valibot";
 import type { Change } from "#base/change";
-import { itemGone, refusal } from "#base/problems/refusals";
+import { refusal } from "#base/problems/refusals";
 import type { FeatureContext } from "#feature/feature";
 import { list, optionalField, textParameter } from "#feature/fields";
 import { type Operation, operation, Refused } from "#feature/operation";
@@ -215,8 +215,7 @@ type AdministratorRow = ReturnType<typeof currentAdministrators>[number];
 
 function requireAdministrator(replica: Replica, id: string): AdministratorRow {
   const found = currentAdministrators(replica).find(({ key }) => key === id);
-  if (found === undefined)
-    throw new Refused(404, itemGone(`${UNKNOWN} See GET /v1/administrators.`));
+  if (found === undefined) throw new Refused(404, `${UNKNOWN} See GET /v1/administrators.`);
   return found;
 }
 

@@ -4,7 +4,7 @@
 // Each administrator has a fixed number of rows for sessions, which are called slots.
 
 import * as v from "valibot";
-import { itemGone, refusal } from "#base/problems/refusals";
+import { refusal } from "#base/problems/refusals";
 import { err, ok, type Result } from "#base/result";
 import { DAY_MS, HOUR_MS, type Millis } from "#base/time/time";
 import type { Caller, Rights } from "#feature/caller";
@@ -196,7 +196,7 @@ export const sessionOperations: readonly Operation<{
 function requireSession(context: FeatureContext, id: string, caller: Caller): Session {
   const wanted = id === "current" ? caller.credential : id;
   const found = listSessions(context).find((session) => session.id === wanted);
-  if (found === undefined) throw new Refused(404, itemGone(`${UNKNOWN} See GET /v1/sessions.`));
+  if (found === undefined) throw new Refused(404, `${UNKNOWN} See GET /v1/sessions.`);
   return found;
 }
 

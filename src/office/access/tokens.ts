@@ -2,7 +2,7 @@
 
 import * as v from "valibot";
 import type { Change } from "#base/change";
-import { itemGone, refusal } from "#base/problems/refusals";
+import { refusal } from "#base/problems/refusals";
 import { err, ok, type Result } from "#base/result";
 import { CLOCK_SET_S, SECOND_MS } from "#base/time/time";
 import type { Rights } from "#feature/caller";
@@ -186,7 +186,7 @@ function resolveLimits(
 
 function requireToken(replica: Replica, id: string): TokenRow {
   const found = currentTokens(replica).find(({ key }) => key === id);
-  if (found === undefined) throw new Refused(404, itemGone(`${UNKNOWN} See GET /v1/tokens.`));
+  if (found === undefined) throw new Refused(404, `${UNKNOWN} See GET /v1/tokens.`);
   return found;
 }
 

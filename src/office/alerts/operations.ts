@@ -4,7 +4,6 @@
 import * as v from "valibot";
 import { cutToBytes } from "#base/bytes/bytes";
 import { listRooms } from "#base/problems/problem";
-import { itemGone } from "#base/problems/refusals";
 import { parseDuration } from "#base/time/duration";
 import { audienceOf } from "#feature/caller";
 import type { FeatureContext } from "#feature/feature";
@@ -87,7 +86,7 @@ export const alertOperations: readonly Operation<Alerts>[] = [
     async run({ params: { alert }, body, caller, context }, alerts: Alerts) {
       const found = [...alerts.list(), ...listResolved(context)].find(({ id }) => id === alert);
       if (found === undefined) {
-        throw new Refused(404, itemGone(`${UNKNOWN_ALERT} Use an ID from the list of alerts.`));
+        throw new Refused(404, `${UNKNOWN_ALERT} Use an ID from the list of alerts.`);
       }
 
       const nowMs = context.use(nodesFeature).time.nowMs();
@@ -128,7 +127,6 @@ function listResolved(context: FeatureContext): readonly ResolvedAlertDocument[]
 
 function requireSilence(context: FeatureContext, alert: string): SilenceDocument {
   const silence = findSilences(context).get(alert);
-  if (silence === undefined)
-    throw new Refused(404, itemGone(`${NOT_SILENCED} See GET /v1/silences.`));
+  if (silence === undefined) throw new Refused(404, `${NOT_SILENCED} See GET /v1/silences.`);
   return silence;
 }

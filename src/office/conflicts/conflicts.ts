@@ -95,7 +95,7 @@ export class Conflicts {
       field: deviceTable.has(entryKey) ? toApiField(field) : field,
       lost: describeChange(lost),
       kept: describeChange(kept),
-      is_deleted: isRowDeleted,
+      deleted: isRowDeleted,
       is_private: isPrivate(conflict),
       can_restore: this.restore(conflict) !== undefined,
     };

@@ -2,7 +2,7 @@
 // time, only one takes effect. An administrator can restore the other change, or dismiss it.
 
 import * as v from "valibot";
-import { itemGone, refusal } from "#base/problems/refusals";
+import { refusal } from "#base/problems/refusals";
 import { list, textParameter } from "#feature/fields";
 import { type Operation, operation, Refused } from "#feature/operation";
 import type { Conflicts, OpenConflict } from "./conflicts.ts";
@@ -63,6 +63,6 @@ export const conflictOperations: readonly Operation<Conflicts>[] = [
 
 function findConflict(id: string, conflicts: Conflicts): OpenConflict {
   const found = conflicts.list().find((conflict) => conflict.id === id);
-  if (found === undefined) throw new Refused(404, itemGone(UNKNOWN));
+  if (found === undefined) throw new Refused(404, UNKNOWN);
   return found;
 }

@@ -25,7 +25,7 @@ export const conflictSchema = v.object({
   ),
   lost: conflictingChange,
   kept: conflictingChange,
-  is_deleted: described(v.boolean(), "Whether the change lost to the deletion of its item."),
+  deleted: described(v.boolean(), "Whether the change lost to the deletion of its item."),
   is_private: described(v.boolean(), "Whether the values are secrets or personal data."),
   can_restore: described(v.boolean(), "Whether the lost change can be restored."),
 });

@@ -1,7 +1,6 @@
 // The API operations that return the history as JSON or CSV, and that describe how it is stored.
 
 import * as v from "valibot";
-import { itemGone } from "#base/problems/refusals";
 import { isRoomKind } from "#base/readings/kind";
 import { nameOfRoomKey } from "#base/text/room-name";
 import { parseDuration } from "#base/time/duration";
@@ -176,7 +175,7 @@ function checkExists({ room, device = "" }: Subject, context: FeatureContext): v
   if (room !== undefined) knownRoom(room, context.use(roomsFeature));
   else if (!officeDevices(context.replica).has(device)) {
     const why = `There is no device with the ID "${device}". Use an ID from the list of devices.`;
-    throw new Refused(404, itemGone(why));
+    throw new Refused(404, why);
   }
 }
 

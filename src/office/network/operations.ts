@@ -2,7 +2,7 @@
 // raises an alert when it goes offline. A host's name and its `watched` flag form its "label".
 
 import * as v from "valibot";
-import { itemGone, refusal } from "#base/problems/refusals";
+import { refusal } from "#base/problems/refusals";
 import { mergePatch } from "#base/settings/values";
 import { audienceOf, meets } from "#feature/caller";
 import { list, optionalField, textParameter } from "#feature/fields";
@@ -76,10 +76,7 @@ export const networkOperations: readonly Operation<Network>[] = [
       const hosts = network.list().map((host) => hostFor(audienceOf(caller), host));
       const found = hosts.find(({ mac }) => mac === params.mac);
       if (!found)
-        throw new Refused(
-          404,
-          itemGone("There is no host with this MAC address. See GET /v1/network."),
-        );
+        throw new Refused(404, "There is no host with this MAC address. See GET /v1/network.");
       return found;
     },
   }),

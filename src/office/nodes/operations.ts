@@ -4,7 +4,6 @@
 // room.
 
 import * as v from "valibot";
-import { itemGone } from "#base/problems/refusals";
 import { described, list, textParameter } from "#feature/fields";
 import type { Call, Operation } from "#feature/operation";
 import { operation, Refused } from "#feature/operation";
@@ -63,9 +62,7 @@ export function knownNode(text: string, nodes: NodeList): NodeView {
 
   throw new Refused(
     404,
-    itemGone(
-      "There is no Pi with this ID or name, or several Pis share the name. See GET /v1/nodes.",
-    ),
+    "There is no Pi with this ID or name, or several Pis share the name. See GET /v1/nodes.",
   );
 }
 

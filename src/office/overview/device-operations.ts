@@ -2,7 +2,7 @@
 // feature, because a device's state depends on its readings, and saving it can add its room.
 
 import * as v from "valibot";
-import { itemGone, refusal } from "#base/problems/refusals";
+import { refusal } from "#base/problems/refusals";
 import { mappingOf, mergePatch, type Values } from "#base/settings/values";
 import { newId } from "#base/text/readable-id";
 import { type Caller, meets } from "#feature/caller";
@@ -172,8 +172,7 @@ async function saveDevice({ caller, context }: Call, id: string, given: Values) 
 /** Returns the device with this ID. Throws `Refused` with 404 if there is none. */
 function knownDevice(replica: Replica, id: string): Device {
   const found = officeDevices(replica).get(id);
-  if (found === undefined)
-    throw new Refused(404, itemGone(`${NO_SUCH_DEVICE} See GET /v1/devices.`));
+  if (found === undefined) throw new Refused(404, `${NO_SUCH_DEVICE} See GET /v1/devices.`);
   return found;
 }
 
@@ -190,7 +189,7 @@ function deviceDetails(
   const [document] = deviceDocuments(use(devicesFeature), use(roomsFeature).readingsOf(id), [
     device,
   ]);
-  if (document === undefined) throw new Refused(404, itemGone(NO_SUCH_DEVICE));
+  if (document === undefined) throw new Refused(404, NO_SUCH_DEVICE);
 
   // An address in the settings is enough to switch a device.
   return meets(caller, "admin")

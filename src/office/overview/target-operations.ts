@@ -1,7 +1,6 @@
 // The API operations that list, get, set and clear the targets of rooms, such as a temperature.
 
 import * as v from "valibot";
-import { itemGone } from "#base/problems/refusals";
 import { type Kind, ROOM_KINDS } from "#base/readings/kind";
 import { nameOfRoomKey } from "#base/text/room-name";
 import type { FeatureContext } from "#feature/feature";
@@ -119,7 +118,7 @@ function describeTarget(
   const target = use(roomsFeature).targets.get(room, kind);
   const view = rooms.get(room);
   const title = view?.label ?? view?.name ?? nameOfRoomKey(room);
-  if (target === undefined) throw new Refused(404, itemGone(`${title} has no ${kind} target.`));
+  if (target === undefined) throw new Refused(404, `${title} has no ${kind} target.`);
   const { preset: _, ...document } = target;
 
   const thermostat = kind === "temperature" ? use(thermostatsFeature).of(room) : undefined;

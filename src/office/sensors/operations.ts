@@ -4,7 +4,6 @@
 import * as v from "valibot";
 import { diagnose } from "#base/problems/diagnoses";
 import { deviceFault } from "#base/problems/fault-error";
-import { itemGone } from "#base/problems/refusals";
 import { SeededRandom } from "#base/random";
 import { isBooleanKind, isKind, isPlausible, unitOf } from "#base/readings/kind";
 import { newId } from "#base/text/readable-id";
@@ -82,7 +81,7 @@ export const discoveryOperations: readonly Operation<Finders>[] = [
 
       throw new Refused(
         404,
-        itemGone("There is no discovered device with this ID. See GET /v1/discovered-devices."),
+        "There is no discovered device with this ID. See GET /v1/discovered-devices.",
       );
     },
   }),

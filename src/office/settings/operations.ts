@@ -6,7 +6,6 @@
 
 import * as v from "valibot";
 import { readBuiltFile } from "#base/built-file";
-import { itemGone } from "#base/problems/refusals";
 import { mappingOf, mergePatch, type Values } from "#base/settings/values";
 import { meets } from "#feature/caller";
 import { list, textParameter } from "#feature/fields";
@@ -153,7 +152,7 @@ function findRule(call: Call<{ id: string }>): RuleDocument | undefined {
 
 function findRuleOrThrow(call: Call<{ id: string }>): RuleDocument {
   const found = findRule(call);
-  if (found === undefined) throw new Refused(404, itemGone(`${NO_SUCH_RULE} See GET /v1/rules.`));
+  if (found === undefined) throw new Refused(404, `${NO_SUCH_RULE} See GET /v1/rules.`);
   return found;
 }
 

@@ -20,7 +20,7 @@ export const settingsSchema = v.object({
     v.string(),
     "The time zone that is used if `office.time_zone` isn't set.",
   ),
-  is_complete: described(
+  complete: described(
     v.boolean(),
     "Whether all settings are included. This is false if the sections that only administrators " +
       "can see are omitted.",

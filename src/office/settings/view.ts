@@ -28,11 +28,11 @@ export function settingsDocument(
   }
 
   const common = { values, default_time_zone: defaultZone(replica) };
-  if (!isComplete) return { ...common, refused: [], is_complete: false };
+  if (!isComplete) return { ...common, refused: [], complete: false };
 
   return {
     ...common,
     refused: [...refused].map(([key, problems]) => ({ key, reason: problemsText(problems) })),
-    is_complete: true,
+    complete: true,
   };
 }

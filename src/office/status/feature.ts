@@ -97,7 +97,7 @@ export class NodeInfo {
       name,
       room,
       version,
-      started: instant(this.startedWallMs),
+      started_at: instant(this.startedWallMs),
       uptime_s: seconds(clock.monotonicMs() - this.startedMs),
       addresses: addresses(),
       url: urls()[0],

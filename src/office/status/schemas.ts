@@ -26,7 +26,7 @@ export const selfSchema = v.object({
   name: v.string(),
   room: v.string(),
   version: v.string(),
-  started: time,
+  started_at: time,
   uptime_s: v.number(),
   addresses: list(v.string()),
   url: described(

@@ -2,7 +2,6 @@
 
 import * as v from "valibot";
 import type { Change } from "#base/change";
-import { itemGone } from "#base/problems/refusals";
 import { mappingOf, mergePatch, type Values } from "#base/settings/values";
 import type { WrittenHours } from "#base/time/week";
 import { list, roomParameter } from "#feature/fields";
@@ -117,7 +116,7 @@ function thermostatOf(text: string, thermostats: Thermostats): ThermostatDocumen
 
   const found = thermostats.of(room);
   if (found === undefined)
-    throw new Refused(404, itemGone(`There is no room called "${room}". See GET /v1/rooms.`));
+    throw new Refused(404, `There is no room called "${room}". See GET /v1/rooms.`);
   return found;
 }
 

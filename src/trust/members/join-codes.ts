@@ -4,7 +4,7 @@
 import * as v from "valibot";
 import type { Change } from "#base/change";
 import type { NodeId } from "#base/id";
-import { itemGone, refusal } from "#base/problems/refusals";
+import { refusal } from "#base/problems/refusals";
 import { DAY_MS } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
 import { instant, list, textParameter } from "#feature/fields";
@@ -168,7 +168,7 @@ export const joinCodeOperations: readonly Operation[] = [
 
 function knownCode(replica: Replica, id: string): CodeRow {
   const found = joinCodeTable.row(replica, id);
-  if (found === undefined) throw new Refused(404, itemGone(`${UNKNOWN} See GET /v1/join-codes.`));
+  if (found === undefined) throw new Refused(404, `${UNKNOWN} See GET /v1/join-codes.`);
   return found;
 }
 

@@ -8,7 +8,7 @@
 import * as v from "valibot";
 import type { Change } from "#base/change";
 import type { NodeId } from "#base/id";
-import { itemGone, refusal } from "#base/problems/refusals";
+import { refusal } from "#base/problems/refusals";
 import type { FeatureContext } from "#feature/feature";
 import { EXAMPLE_KEY, list, optionalField, textParameter, yesOrNo } from "#feature/fields";
 import { type Operation, operation, Refused } from "#feature/operation";
@@ -197,7 +197,7 @@ function listJoinedNodes(context: FeatureContext): NodeList {
 function knownMember(context: FeatureContext, text: string): Member {
   const { id } = knownNode(text, listJoinedNodes(context));
   const found = membersOf(context).find((member) => member.id === id);
-  if (found === undefined) throw new Refused(404, itemGone(NO_SUCH_NODE));
+  if (found === undefined) throw new Refused(404, NO_SUCH_NODE);
   return found;
 }
 

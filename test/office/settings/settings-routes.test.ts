@@ -86,7 +86,7 @@ test("only administrators read the settings of integrations", async (context) =>
 
   for (const sender of [VISITOR, await pi.createToken({ name: "Rui", role: "use" })]) {
     const seen = await pi.call<SettingsDocument>("GET /v1/settings", undefined, sender);
-    assert.deepEqual([seen.values, seen.is_complete], [DEFAULTS, false]);
+    assert.deepEqual([seen.values, seen.complete], [DEFAULTS, false]);
   }
 });
 

@@ -52,7 +52,7 @@ function describe(
     if (conflict.is_private) return "a private value";
     return JSON.stringify(conflictValue(conflict, side, pis)) ?? "no value";
   };
-  const current = conflict.is_deleted ? "deleted" : show("kept");
+  const current = conflict.deleted ? "deleted" : show("kept");
 
   const lines = [
     conflictTitle(conflict, terminalFormats("LC_NUMERIC"), degrees),

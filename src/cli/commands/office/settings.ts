@@ -175,12 +175,12 @@ function yamlOf(values: unknown): string {
 }
 
 /**
- * Formats the settings as YAML. `is_complete` is false if some are hidden from this user, and
+ * Formats the settings as YAML. `complete` is false if some are hidden from this user, and
  * `refused` lists the stored values that the Pi ignores because they are invalid.
  */
-function describe({ values, refused, is_complete }: SettingsDocument): string {
+function describe({ values, refused, complete }: SettingsDocument): string {
   const lines = [yamlOf(values).trimEnd()];
-  if (!is_complete)
+  if (!complete)
     lines.push(
       "# The chat, mqtt, notifications, heartbeat and influx settings are only shown to " +
         "administrators.",

@@ -2,7 +2,7 @@
 // in a period as wrong. The readings stay stored, so deleting the exclusion brings them back.
 
 import * as v from "valibot";
-import { itemGone, refusal } from "#base/problems/refusals";
+import { refusal } from "#base/problems/refusals";
 import type { Kind } from "#base/readings/kind";
 import { isCalled } from "#base/text/readable-id";
 import type { Millis } from "#base/time/time";
@@ -72,7 +72,7 @@ export const exclusionOperations: readonly Operation<History>[] = [
       if (!exclusionTable.rows(context.replica).some(({ key }) => key === id)) {
         throw new Refused(
           404,
-          itemGone("There is no exclusion with this ID. Use an ID from the list of exclusions."),
+          "There is no exclusion with this ID. Use an ID from the list of exclusions.",
         );
       }
       // A change without a value deletes the row.
@@ -108,9 +108,7 @@ function resolveDeviceId(text: string, { replica }: FeatureContext, history: His
     removed.length > 0 ? `, or use the ID of a removed device: ${removed.join(", ")}` : "";
   throw new Refused(
     404,
-    itemGone(
-      `There is no device called "${text}". Choose one from the list of devices${suggestion}.`,
-    ),
+    `There is no device called "${text}". Choose one from the list of devices${suggestion}.`,
   );
 }
 

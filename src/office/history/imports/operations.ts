@@ -4,7 +4,7 @@
 // All of these requests must go to the same Pi, because only that Pi knows the upload.
 
 import * as v from "valibot";
-import { itemGone, refusal } from "#base/problems/refusals";
+import { refusal } from "#base/problems/refusals";
 import type { FeatureContext } from "#feature/feature";
 import { instant, list, textParameter } from "#feature/fields";
 import { type Operation, operation, Refused } from "#feature/operation";
@@ -154,7 +154,7 @@ export const importOperations: readonly Operation<History>[] = [
 function findImport(imports: Imports, id: string): ImportDocument {
   const found = imports.list().find((listed) => listed.id === id);
   if (found === undefined)
-    throw new Refused(404, itemGone(`${NO_IMPORT} Use an ID from the list of imports.`));
+    throw new Refused(404, `${NO_IMPORT} Use an ID from the list of imports.`);
   return found;
 }
 

@@ -5,7 +5,6 @@
 // this file uses `isRoomName` and `roomKey`.
 
 import * as v from "valibot";
-import { itemGone } from "#base/problems/refusals";
 import { isRoomName, ROOM_NAME_LENGTH_MAX, ROOM_NAME_PATTERN, roomKey } from "#base/text/room-name";
 import { SECOND_MS } from "#base/time/time";
 import type { Caller } from "#feature/caller";
@@ -164,7 +163,6 @@ function findReporter(name: string, network: Network): Reporter | undefined {
 
 function requireReporter(name: string, network: Network): Reporter {
   const found = findReporter(name, network);
-  if (found === undefined)
-    throw new Refused(404, itemGone(`${NO_REPORTER} See GET /v1/reporters.`));
+  if (found === undefined) throw new Refused(404, `${NO_REPORTER} See GET /v1/reporters.`);
   return found;
 }

@@ -6,7 +6,7 @@
 
 import { base64 } from "@scure/base";
 import * as v from "valibot";
-import { itemGone, refusal } from "#base/problems/refusals";
+import { refusal } from "#base/problems/refusals";
 import { newId } from "#base/text/readable-id";
 import { roomParameter } from "#feature/fields";
 import { Encoded, type Operation, operation, Refused } from "#feature/operation";
@@ -42,8 +42,7 @@ export const planOperations: readonly Operation<Rooms>[] = [
     answers: { 404: "The picture doesn't exist." },
     run: ({ params, context: { replica } }) => {
       const picture = planPictures(replica).find(({ id }) => id === params.id);
-      if (!picture)
-        throw new Refused(404, itemGone("There is no picture with this ID. See GET /v1/plan."));
+      if (!picture) throw new Refused(404, "There is no picture with this ID. See GET /v1/plan.");
       const headers = { "Cache-Control": "no-cache", "Content-Security-Policy": PICTURE_POLICY };
       return new Encoded(picture.type, pictureBytes(replica, picture), { headers });
     },
@@ -82,8 +81,7 @@ export const planOperations: readonly Operation<Rooms>[] = [
     answers: { 204: "The picture was deleted.", 404: "The picture doesn't exist." },
     run: ({ params, caller, context: { replica } }) => {
       const picture = planPictures(replica).find(({ id }) => id === params.id);
-      if (!picture)
-        throw new Refused(404, itemGone("There is no picture with this ID. See GET /v1/plan."));
+      if (!picture) throw new Refused(404, "There is no picture with this ID. See GET /v1/plan.");
 
       const parts = picturePartTable.rows(replica).filter(({ key }) => key.slot === picture.slot);
       return caller.change([
