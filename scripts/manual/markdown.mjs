@@ -5,7 +5,7 @@ import GithubSlugger from "github-slugger";
 import { Marked } from "marked";
 
 /** The manual offers these files for download, even if they are outside docs/. */
-const EXAMPLE_FILE = /\.(csv|json|ya?ml)$/;
+const EXAMPLE_FILE = /^(?!\.github).*\.(csv|json|ya?ml)$/;
 /** A table cell with more characters than this needs a wider column. */
 const SHORT_CELL_LENGTH = 40;
 /** On a phone, a table with at least this many columns shows each row as a block. */
