@@ -6,13 +6,13 @@ import type { NodeId } from "#base/id";
 import { HOUR_MS } from "#base/time/time";
 import type { HistoryDocument } from "#office/history/schemas";
 import { SqliteHistory } from "#office/history/storage/file-sqlite";
-import { pastSeries } from "#test/office/control/stored-past";
 import { RealOffice } from "#test/support/real-office";
 import { median, nowMs, processorMs, sum } from "../measuring.ts";
 import { profile, summarise } from "../profile.ts";
 import { reportColumn, reportGoal } from "../report.ts";
 import type { Options } from "../sections.ts";
 import { type Pi, startPis } from "../service.ts";
+import { pastSeries } from "./past-series.ts";
 
 const STARTS = 5;
 const BEFORE_CHART_MS = 1_000;

@@ -24,7 +24,7 @@ const SLOW_FILES_MAX = 8;
 /** Hooks at the top of a file would apply to all files of its process. */
 const TOP_LEVEL_HOOK = /^(before|after)(Each)?\(/m;
 /** These measure the memory or the time of their process, or take as long as a whole group. */
-const ALONE = /fuzz\.slow|try-rule\.slow|schemathesis\.slow|every-page\.slow/;
+const ALONE = /fuzz\.slow|schemathesis\.slow|every-page\.slow/;
 /** These check how fast real nodes are. Only simulations run beside them. */
 const TIMED = /^test\/(mesh|dashboard)\/mesh\.slow/;
 /** These only compute, on virtual time. They get the processor time that the others leave. */

@@ -60,11 +60,9 @@ export function downsample(series: TerminalSeries, columns: number): TerminalSer
 /** The width of a chart in a file or pipe. */
 const COLUMNS_DEFAULT = 80;
 const COLUMNS_MIN = 20;
-/** Leaves room for the label "on", which a line below the chart can have. */
-const LABEL_COLUMNS_MIN = 2;
 
 /** Returns the number of columns that a chart and its labels may fill. */
-export function chartWidth({ isTty, columns }: CliDeps): number {
+function chartWidth({ isTty, columns }: CliDeps): number {
   return Math.max(COLUMNS_MIN, isTty && columns > 0 ? columns : COLUMNS_DEFAULT);
 }
 
@@ -80,7 +78,7 @@ export function labelledChart(
   const { min, max } = boundsOf(series);
   const top = text(max);
   const bottom = text(min);
-  const margin = Math.max(top.length, bottom.length, LABEL_COLUMNS_MIN) + 1;
+  const margin = Math.max(top.length, bottom.length) + 1;
   const shown = downsample(series, chartWidth(cli) - margin);
 
   // The labels, by row. A flat line is drawn at half height, and gets a single label there.

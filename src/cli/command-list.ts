@@ -50,7 +50,7 @@ export const COMMAND_LIST: Readonly<Record<string, readonly ListedCommand[][]>> 
       send: "send readings from the command line or from a script",
     }),
     inFile(() => import("./commands/office/actuators.ts"), {
-      actuators: "list, explain and switch heaters, fans and other actuators, or preview a rule",
+      actuators: "list, explain and switch heaters, fans and other actuators",
     }),
     inFile(() => import("./commands/office/people.ts"), {
       people: "show who is in the office, or register a phone or laptop",

@@ -58,7 +58,6 @@ export function describeSettings(declared: JsonSchemas): JsonSchemas {
     Rule: retypeFields(get("Rule"), { rule: referTo("RuleSettings") }),
     RuleBody: retype(get("RuleBody"), referTo("RuleSettings")),
     RulePatchBody: retype(get("RulePatchBody"), describePatch(RuleSettings)),
-    RulePreviewBody: retypeFields(get("RulePreviewBody"), { rule: referTo("RuleSettings") }),
     RuleSettings,
 
     Destination,

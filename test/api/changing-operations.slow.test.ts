@@ -27,8 +27,6 @@ const ROUTINE: Readonly<Record<string, string>> = {
   "POST /v1/imports/preview": "It stores nothing.",
   "POST /v1/import-uploads": "An import only takes effect when it is finished.",
   "POST /v1/import-uploads/{id}/readings": "An import only takes effect when it is finished.",
-  "POST /v1/rules/preview": "It only replays the history.",
-  "POST /v1/thermostats/{room}/preview": "It only replays the history.",
 };
 /** Its tools only read, which `test/mcp/tools.slow.test.ts` checks. */
 const MCP = "POST /mcp";
@@ -140,11 +138,6 @@ test("every change is audited or routine, and no limited token reaches elsewhere
   for (const body of [{ mode: "heat" }, { comfort: 22 }, { preset: "eco" }]) {
     await step("PATCH /v1/thermostats/{room}", ["lab"], body);
   }
-  await step("POST /v1/thermostats/{room}/preview", ["lab"], {
-    kind: "heating",
-    comfort: 20,
-    from: "-1d",
-  });
   await step("PUT /v1/actuators/{room}/{actuator}", ["lab", "heater"], {
     state: "on",
     for: "30min",
@@ -199,11 +192,6 @@ test("every change is audited or routine, and no limited token reaches elsewhere
   await step("PATCH /v1/rules/{id}", [rule.id], { above: 1_100 });
   await step("DELETE /v1/rules/{id}", [rule.id]);
   await step("POST /v1/discovered-devices/scan", []);
-  await step("POST /v1/rules/preview", [], {
-    room: "lab",
-    rule: { kind: "co2", above: 900, switch: "ventilation" },
-    from: "-1d",
-  });
   await step("GET /v1/office-file");
   await step("PUT /v1/office-file", [], { presence: { away_after: "20min" } });
   await step("POST /v1/notifications/{name}/test", ["facilities"]);

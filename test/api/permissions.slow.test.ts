@@ -107,7 +107,6 @@ const ROWS: Readonly<Record<string, keyof typeof RESULTS>> = {
   "GET /v1/thermostats": "read",
   "GET /v1/thermostats/{room}": "read",
   "PATCH /v1/thermostats/{room}": "use",
-  "POST /v1/thermostats/{room}/preview": "adminWrite",
   "GET /v1/actuators": "read",
   "GET /v1/actuators/{room}/{actuator}": "read",
   "PUT /v1/actuators/{room}/{actuator}": "switch",
@@ -204,7 +203,6 @@ const ROWS: Readonly<Record<string, keyof typeof RESULTS>> = {
   "PUT /v1/rules/{id}": "adminWrite",
   "PATCH /v1/rules/{id}": "adminWrite",
   "DELETE /v1/rules/{id}": "adminWrite",
-  "POST /v1/rules/preview": "adminWrite",
   "GET /v1/office-file": "adminRead",
   "PUT /v1/office-file": "adminWrite",
 

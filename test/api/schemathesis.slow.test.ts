@@ -43,8 +43,8 @@ test("random requests get the answers that /openapi.json describes", { skip }, a
   writeDescription(description, await node.send<OpenApi>("GET", "/openapi.json"));
 
   const checks = ["--checks", "all"];
-  // Schemathesis doesn't see that /v1/rules/preview also matches /v1/rules/{id}. The Allow header
-  // is checked in http-examples.slow.test.ts instead.
+  // Schemathesis doesn't see that /v1/imports/preview also matches /v1/imports/{id}. The Allow
+  // header is checked in http-examples.slow.test.ts instead.
   checks.push("--exclude-checks", "allow_header_conformance");
   // A visitor's requests would be refused before they reach most operations.
   const bearer = ["--header", `Authorization: Bearer ${admin.token}`];

@@ -349,7 +349,6 @@ const usageErrors: readonly (readonly [args: string, expected: RegExp])[] = [
   ["xyzzyq", /no command called "xyzzyq"/],
   ["help xyzzyq", /no command called "xyzzyq"\. For help, run "watercooler --help"/],
   ["help stauts", /Did you mean "watercooler status"\?/],
-  ["actuators preview-rule lab hot", /Can't read the rule\. .* for example "kind: /],
   [
     "settings edit presence",
     /expect the argument "presence".* run "watercooler settings edit --help"/,

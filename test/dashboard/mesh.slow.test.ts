@@ -217,16 +217,6 @@ test("the dashboard follows a real mesh through changes, a partition and the los
     await screenshot(page, "bookable");
   }
 
-  // An administrator tests a thermostat's settings against the past 30 days.
-  await page.goto(`${home}/#/room/open-space`);
-  const preview = page.locator(".rule-preview");
-  await preview.getByText("Test on past data").click();
-  await preview.getByLabel("Eco temperature").fill("15");
-  await preview.getByLabel("Comfort temperature").fill("15");
-  await preview.getByRole("button", { name: "Run test" }).click();
-  await waitForText(preview, /on for 7\d\d hours, including \d+ h while the room was empty/);
-  await screenshot(page, "preview");
-
   // An administrator moves another Pi to a new room.
   await openView(page, "Pis");
   await page.getByRole("link", { name: "meeting-room-pi", exact: true }).click();

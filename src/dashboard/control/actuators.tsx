@@ -25,7 +25,6 @@ import { may, useUser } from "../connection/user.ts";
 import { HowToGetPermission } from "../forms/allowed.tsx";
 import { CardError, Folded, Segmented, Select, SmallButton } from "../parts/controls.tsx";
 import { Icon } from "../parts/icon.tsx";
-import { lazy } from "../parts/lazy.tsx";
 import { ProblemNotes } from "../problems/notes.tsx";
 import { useProblems } from "../problems/reader-problems.ts";
 import { roomName } from "../texts/format.ts";
@@ -37,8 +36,6 @@ const ON_CARD_MAX = 2;
 const OVERRIDE_DURATIONS_S = [1_800, 3_600, 7_200, 14_400] as const;
 const OVERRIDE_DEFAULT_S = 3_600;
 const EVENTS_POLL_MS = 5_000;
-
-const RulePreview = lazy(async () => (await import("./rule-preview.tsx")).RulePreview);
 
 type Actuators = readonly ActuatorDocument[];
 
@@ -266,7 +263,6 @@ export function RoomActuators({ actuators, room, shownNext }: PanelProps) {
           />
         ))}
       </ul>
-      {may(user, "administer") && <RulePreview key={room.room} room={room} actuators={actuators} />}
       {!isAllowed && <HowToGetPermission to="switch" />}
     </section>
   );

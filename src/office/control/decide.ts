@@ -1,6 +1,6 @@
 // Decides the desired state of an actuator. This is the core of the control feature, and a good
-// place to start reading. It is pure, so the same code switches devices, verifies switch events,
-// and previews rules against the history. `docs/internals/control.md` describes the design.
+// place to start reading. It is pure, so the same code switches devices and verifies switch events.
+// `docs/internals/control.md` describes the design.
 // - The "policy" is the actuator's configuration. `isValve` marks any device that regulates itself
 //   to a setpoint, including an air conditioner, which is also called a `unit`.
 // - The "facts" are its current situation. `lastedMs` is how long it has been on or off.

@@ -1,5 +1,4 @@
-// The API operations of the control feature. They list actuators, set manual overrides, and preview
-// rules and thermostats against a room's history.
+// The API operations of the control feature. They list actuators and set manual overrides.
 //
 // Any Pi can receive a request to switch, but only the actuator's "serving" Pi controls it. So the
 // request is stored in a replicated table, and we wait briefly for that Pi to act on it.
@@ -13,24 +12,12 @@ import { operation, orRefuse } from "#feature/operation";
 import { placeFilter } from "#feature/place-filter";
 import { roomsFeature } from "../rooms/feature.ts";
 import { knownRoom } from "../rooms/room-of-request.ts";
-import { checkTargetRange } from "../rooms/shared/target-value.ts";
-import { settingsFeature } from "../settings/feature.ts";
 import { filterByPeriod } from "../settings/period.ts";
-import { thermostatsFeature } from "../thermostats/feature.ts";
 import type { ActuatorView } from "./actuator-views.ts";
 import { actuatorDocument, withCurrentValue } from "./actuator-views.ts";
 import type { Actuators } from "./actuators.ts";
-import { conditionOf } from "./decide.ts";
-import { replay } from "./replay.ts";
 import type { ActuatorDocument } from "./schemas.ts";
-import {
-  actuatorSchema,
-  rulePreviewBody,
-  rulePreviewSchema,
-  switchBody,
-  switchEventSchema,
-  thermostatPreviewBody,
-} from "./schemas.ts";
+import { actuatorSchema, switchBody, switchEventSchema } from "./schemas.ts";
 import { explainInEnglish } from "./shared/actuator-reason.ts";
 import { switchTable } from "./tables.ts";
 
@@ -112,61 +99,6 @@ export const controlOperations: readonly Operation<Control>[] = [
     filters: [filterByPeriod("at")],
     answers: { 404: UNKNOWN },
     run: (call, { actuators }) => orRefuse(actuators.switchEvents(...resolveParams(call))),
-  }),
-  operation({
-    at: "POST /v1/rules/preview",
-    summary: "Simulate a rule on a room's past readings, without changing anything",
-    needs: "admin",
-    body: rulePreviewBody,
-    returns: rulePreviewSchema,
-    answers: {
-      200: "The result of the simulation, which shows what the rule would have done.",
-      404: "The room doesn't exist.",
-      422: "The rule is invalid. The `detail` field explains why.",
-    },
-    run: ({ body, context }) => {
-      const room = knownRoom(body.room, context.use(roomsFeature));
-      const rule = orRefuse(context.use(settingsFeature).checkRule(body.rule));
-      return replay(context, room, body, { rules: [conditionOf(rule)] });
-    },
-  }),
-  operation({
-    at: "POST /v1/thermostats/{room}/preview",
-    summary: "Simulate a thermostat on its room's past readings, without changing anything",
-    needs: "admin",
-    params: v.object({ room: roomParameter }),
-    body: thermostatPreviewBody,
-    returns: rulePreviewSchema,
-    answers: {
-      200:
-        "The times when the thermostat would have heated or cooled. The effect on the room's " +
-        "temperature isn't simulated.",
-      404: "The room doesn't exist, or it has no thermostat.",
-      422: "The room has no device of this kind, or a temperature is out of range.",
-    },
-    run: ({ params, body: { kind, comfort, eco, ...period }, context }) => {
-      const room = knownRoom(params.room, context.use(roomsFeature));
-      const thermostats = context.use(thermostatsFeature);
-      const mode = kind === "heating" ? "heat" : "cool";
-      orRefuse(thermostats.check(room, mode));
-      for (const degC of [comfort, eco])
-        if (degC !== undefined) orRefuse(checkTargetRange("temperature", degC));
-
-      const isAuto = thermostats.policyOf(room)?.mode === "auto";
-      // "auto" has one comfort temperature for heating and another for cooling. A proposed
-      // `comfort` is meant for the requested kind, so it is simulated in the plain "heat" or "cool"
-      // mode.
-      const current = thermostats.policyOf(room, isAuto && comfort === undefined ? "auto" : mode);
-      const thermostat =
-        current &&
-        ({
-          ...current,
-          comfort: comfort ?? current.comfort,
-          eco: eco ?? current.eco,
-          ecoCooling: eco ?? current.ecoCooling,
-        } as const);
-      return replay(context, room, period, { rules: [], kind, thermostat });
-    },
   }),
 ];
 

@@ -5,18 +5,7 @@ import * as v from "valibot";
 import type { Switched } from "#base/readings/actuator";
 import { ACTUATOR_KINDS, UNIT_MODES } from "#base/readings/actuator";
 import { DURATION_PATTERN } from "#base/time/duration";
-import {
-  complete,
-  described,
-  kind,
-  list,
-  nodeId,
-  optionalField,
-  periodFields,
-  roomOfRequest,
-  time,
-  word,
-} from "#feature/fields";
+import { described, nodeId, optionalField, time, word } from "#feature/fields";
 import { nextChangeSchema } from "../thermostats/schemas.ts";
 import type { Reason } from "./shared/actuator-reason.ts";
 
@@ -111,68 +100,3 @@ export const switchEventSchema = v.object({
   ),
 });
 export type SwitchEventDocument = v.InferOutput<typeof switchEventSchema>;
-
-const previewPeriod = periodFields("Defaults to 30 days before `to`.");
-const proposed = v.exactOptional(
-  v.pipe(
-    v.number("Use a number."),
-    v.finite(),
-    v.description("The temperature to simulate, in °C. Defaults to the current setting."),
-  ),
-);
-
-export const thermostatPreviewBody = v.pipe(
-  v.strictObject({
-    kind: v.picklist(["heating", "cooling"], 'Use "heating" or "cooling".'),
-    comfort: proposed,
-    eco: proposed,
-    ...previewPeriod,
-  }),
-  v.examples([{ kind: "heating", comfort: 20, from: "-7d" }]),
-);
-
-export const rulePreviewBody = v.pipe(
-  v.strictObject({
-    room: roomOfRequest,
-    rule: described(
-      v.record(v.string(), v.unknown(), "The rule must be a JSON object."),
-      "The rule, in the same format as an item of `rules` in the office settings.",
-    ),
-    ...previewPeriod,
-  }),
-  v.examples([
-    {
-      room: "meeting-room",
-      rule: { kind: "co2", above: 900, switch: "ventilation" },
-      from: "-7d",
-    },
-  ]),
-);
-
-/** The result of previewing a rule or a thermostat against the stored readings of a room. */
-export const rulePreviewSchema = v.object({
-  room: v.string(),
-  kind: v.nullable(kind),
-  from: time,
-  to: time,
-  step_s: described(
-    v.number(),
-    "The interval between the points. The totals are calculated from the most detailed " +
-      "history available.",
-  ),
-  complete,
-  on_s: described(v.number(), "How long the device would have been on."),
-  starts: described(v.number(), "How many times the device would have started."),
-  empty_s: described(
-    v.nullable(v.number()),
-    "The part of `on_s` during which the room was empty, or null if no sensor could detect " +
-      "occupancy.",
-  ),
-  unknown_s: described(v.number(), "The total time for which readings are missing."),
-  points: described(
-    list(v.tuple([time, v.nullable(v.number()), v.number()])),
-    "One point per step, starting at the first reading. Each point has the time, the mean " +
-      "value, and the fraction of the step during which the device would have been on.",
-  ),
-});
-export type RulePreviewDocument = v.InferOutput<typeof rulePreviewSchema>;

@@ -1,6 +1,6 @@
 // Computes the points of charts from the history that is stored on this node, leaving out the
-// readings that an administrator has excluded as wrong. Reports and previews of rules also read the
-// past through this file.
+// readings that an administrator has excluded as wrong. Reports also read the past through this
+// file.
 // - A "series" holds one kind of reading from one sensor, as reported by one Pi (its `origin`).
 // - It is stored in up to three "tiers": raw readings, minutes and hours.
 // - A "bucket" is one raw reading, or the summary of a minute or an hour.
@@ -14,7 +14,7 @@
 import type { NodeId } from "#base/id";
 import type { Kind } from "#base/readings/kind";
 import { freshMs } from "#base/readings/validity";
-import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
+import { HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
 import { channelOf, deviceOfSensor } from "../devices/shared/device-id.ts";
 import type { RoomRules } from "../rooms/combining-rules.ts";
 import type { RoomRule } from "../rooms/room-rule.ts";
@@ -59,18 +59,6 @@ export interface StoredSpan {
 /** How far back to look for the value at the start of a chart, on the first and second attempt. */
 const LOOK_BACK_MS = HOUR_MS;
 const LOOK_BACK_MS_MAX = freshMs(HOLD_MS_MAX);
-
-/** How many steps `finest` computes at a time. Other work can run between these parts. */
-const PART_STEPS = 1_440;
-/** By default, minutes are stored for this long. */
-const MINUTE_RETENTION_MS = 30 * DAY_MS;
-
-/** A step of the past, with a point for each subject that has readings then. */
-export interface PastStep {
-  readonly atMs: Millis;
-  readonly stepMs: Millis;
-  readonly points: readonly (ChartPoint | undefined)[];
-}
 
 /** Returns the tiers in order of preference, starting with the coarsest that is fine enough. */
 export function tiersFor(stepMs: Millis): readonly Tier[] {
@@ -160,38 +148,6 @@ export class Charts {
 
     const measured = new ChartSteps(query, [...lines.values()], rule);
     return this.imported ? measured.fillGapsFrom(await this.imported.steps(query, rule)) : measured;
-  }
-
-  /**
-   * Yields all steps of a span in parts, at the finest stored resolution: minutes as far back as
-   * they are stored, and hours before that. The span must end on a full minute. If it is longer
-   * than 30 days, it must also start on a full hour.
-   */
-  async *finest(subjects: readonly Subject[], [startMs, endMs]: Span): AsyncGenerator<PastStep[]> {
-    const series = subjects.flatMap((subject) => this.seriesOf(subject));
-    // `fineMs` is the start of a series' oldest data in the raw or minute tier.
-    const oldestMs = Math.min(
-      endMs - MINUTE_RETENTION_MS,
-      ...series.map((state) => this.segments.fineMs(state)),
-    );
-    // Round down to a full hour, which is the length of a raw span.
-    const minutesFromMs = spanStart("raw", oldestMs);
-
-    for (let fromMs = startMs, toMs = startMs; fromMs < endMs; fromMs = toMs) {
-      const stepMs = fromMs < minutesFromMs ? HOUR_MS : MINUTE_MS;
-      toMs = Math.min(fromMs + PART_STEPS * stepMs, stepMs === HOUR_MS ? minutesFromMs : endMs);
-      const lines: Map<Millis, ChartPoint>[] = [];
-      for (const subject of subjects) {
-        const points = await this.draw({ ...subject, fromMs, toMs, stepMs });
-        lines.push(new Map(points.map((point) => [point.atMs, point])));
-      }
-
-      await this.pause();
-      yield Array.from({ length: (toMs - fromMs) / stepMs }, (_, step) => {
-        const atMs = fromMs + step * stepMs;
-        return { atMs, stepMs, points: lines.map((line) => line.get(atMs)) };
-      });
-    }
   }
 
   /** Lists the periods in which a subject has measured or imported readings, sorted by start. */

@@ -29,7 +29,7 @@ import type { RoomRules } from "../rooms/combining-rules.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import type { HistoryRow } from "./chart-steps.ts";
-import type { ChartPoint, HistoryQuery, PastStep, Span, Subject } from "./charts.ts";
+import type { ChartPoint, HistoryQuery, Span, Subject } from "./charts.ts";
 import { Charts } from "./charts.ts";
 import { HistoryDays } from "./days.ts";
 import { CatchUp, type Gap } from "./exchange/catch-up.ts";
@@ -291,17 +291,6 @@ export class History implements Service {
       if (points.length > 0) onRoom(room, points);
     }
     return isComplete;
-  }
-
-  /**
-   * Fetches missing readings, then yields the period by the minute where minutes are stored, and by
-   * the hour before that. The period must end on a full minute. If it is longer than 30 days, it
-   * must also start on a full hour.
-   */
-  async *finest(subjects: readonly Subject[], [fromMs, toMs]: Span): AsyncGenerator<PastStep[]> {
-    this.recorder.load();
-    for (const subject of subjects) await this.fetchOpenHours({ ...subject, toMs });
-    yield* this.charts.finest(subjects, [fromMs, toMs]);
   }
 
   /**

@@ -5,11 +5,8 @@ import type { Change } from "#base/change";
 import { type Fault, fault } from "#base/problems/fault";
 import { err, ok, type Result } from "#base/result";
 import type { Service, WriteRefusal } from "#base/service";
-import { mistakeLine } from "#base/settings/mistake";
-import { mappingOf } from "#base/settings/values";
 import { isZone, zonesDiffer } from "#base/time/week";
 import type { OfficeSettings } from "#config/office-schema";
-import type { Rule } from "#config/shared/rule";
 import type { NodeContext } from "#mesh/node-context";
 import { ONLY } from "#mesh/tables/keys";
 import { checkSetting, firstProblems, problemsText, resolve } from "./resolve.ts";
@@ -19,11 +16,6 @@ import { officeWeek } from "./week.ts";
 
 /** Changes within this time are reported together. */
 const NOTICE_MS = 250;
-const NO_PAST_WINDOWS =
-  "Rules for doors and windows can't be simulated, because the history doesn't tell them " +
-  'apart. Try "kind: contact" with "below: 1" instead.';
-const ONLY_ROOMS =
-  'A simulation uses the values of a whole room. Leave out "sensor" and "each_sensor".';
 
 export class SharedSettings implements Service {
   private readonly listeners = new Set<() => void>();
@@ -80,22 +72,6 @@ export class SharedSettings implements Service {
       place: [settingsTable.name, ...problem.place],
     }));
     return err({ status: 422, detail: problemsText(problems), errors });
-  }
-
-  /** Validates a rule for a simulation. Also refuses rules that can't be tried on the history. */
-  checkRule(rule: unknown): Result<Rule, WriteRefusal> {
-    // Validate it as if it were stored in the settings, under a made-up key.
-    const { parsed, problems } = checkSetting("rules.rule", rule);
-    const { window, door, sensor, eachSensor } = mappingOf(parsed);
-    if (window || door) return err({ status: 422, detail: NO_PAST_WINDOWS });
-    if (sensor || eachSensor) return err({ status: 422, detail: ONLY_ROOMS });
-
-    const [first] = problems;
-    if (first === undefined) return ok(parsed as Rule);
-
-    // Leave out the made-up key `rules.rule` at the start of the path.
-    const line = mistakeLine({ ...first, place: first.place.slice(2) }, "The rule");
-    return err({ status: 422, detail: line });
   }
 
   /**

@@ -8,7 +8,7 @@ import type { Reason } from "#office/control/shared/actuator-reason";
 import { explainInEnglish } from "#office/control/shared/actuator-reason";
 import type { TargetDocument } from "#office/rooms/schemas";
 import { pattern, textPattern } from "../../support/catalogue-texts.ts";
-import { assertFailed, fakeNode, run } from "../../support/cli-harness.ts";
+import { assertFailed } from "../../support/cli-harness.ts";
 import { problemPattern } from "../../support/problems.ts";
 import { RealOffice } from "../../support/real-office.ts";
 import { until } from "../../support/until.ts";
@@ -123,31 +123,6 @@ test("people see on every node why a heater is on, and switch it only with permi
     en("actuatorOff", { room: "Lab", actuator: "heating", why: untilLater }),
   );
 
-  // A rule is validated before it is previewed.
-  const rule = "kind: temperature, below: 20, switch: light";
-  assert.match(
-    (await cli("actuators", "preview-rule", "lab", rule, "--from", "-1h")).stdout,
-    /^Lab, 2\d{3}-/,
-  );
-  const typo = await cli(
-    "actuators",
-    "preview-rule",
-    "lab",
-    "kind: temperature, blow: 20, switch: light",
-  );
-  assertFailed(typo, 1, /^watercooler: The setting "blow" is unknown\. Did you mean below\?$/m);
-
-  const tried = await cli(
-    "actuators",
-    "preview-thermostat",
-    "lab",
-    "--comfort",
-    "70F",
-    "--from",
-    "-1h",
-  );
-  assert.match(tried.stdout, /^Lab, 2.*: heating would have been on .*those temperatures\.\n$/s);
-
   // The reason shows the current temperature, not the temperature at the time of switching.
   assert.equal((await cli("actuators", "switch", "lab", "heater", "auto")).code, 0);
   await waitForState("on", tooCold(19.4));
@@ -195,33 +170,4 @@ test("people see on every node why a heater is on, and switch it only with permi
   await hall.end("SIGKILL");
   for (const node of [lab, hall]) node.start();
   await waitForState("off", BY_ROOT);
-});
-
-test("preview-rule prints how long a rule would have applied, in total and in an empty room", async (context) => {
-  const atHour = (hour: number) => new Date(Date.UTC(2026, 10, 20, hour)).toISOString();
-  const points = Array.from({ length: 20 }, (_, hour) => [
-    atHour(hour),
-    20 + hour / 4,
-    +(hour > 12),
-  ]);
-  const preview = {
-    room: "lab",
-    kind: "temperature",
-    from: atHour(0),
-    to: atHour(20),
-    step_s: 3_600,
-    on_s: 41 * 3_600,
-    starts: 12,
-    empty_s: 9 * 3_600,
-    unknown_s: 0,
-    points,
-  };
-
-  const { url } = await fakeNode(context, { "/v1/rules/preview": preview });
-  const rule = "kind: temperature, above: 23, switch: ventilation";
-  const { stdout, stderr } = await run(["actuators", "preview-rule", "lab", rule, "--node", url]);
-  assert.equal(stderr, "");
-  assert.match(stdout, / active 12 times, for 41 hours in total, including 9 hours while/);
-  assert.match(stdout, /^24\.8 °C +\S+$/m);
-  assert.match(stdout, /^ +on {14}\S{7}$/m);
 });

@@ -17,7 +17,6 @@ import { run } from "../../support/cli-harness.ts";
 import { type MemoryPi, ROOT } from "../../support/memory-office.ts";
 
 const FETCHING = /still fetching the history from the other Pis \(43% done\)/;
-const RULE = { kind: "co2", above: 900, switch: "ventilation" };
 
 /** The inputs with which these operations read the history. */
 const INPUTS: typeof REQUESTS = {
@@ -25,8 +24,6 @@ const INPUTS: typeof REQUESTS = {
   "GET /v1/ask": ["highest temperature in the lab today", "energy yesterday"].map((q) => ({
     query: { q },
   })),
-  "POST /v1/rules/preview": [{ body: { room: "lab", rule: RULE, from: "-2h" } }],
-  "POST /v1/thermostats/{room}/preview": [{ body: { kind: "heating", from: "-2h" } }],
 };
 
 /** Calls every operation that changes nothing, and returns those that have read past readings. */
@@ -46,11 +43,11 @@ async function callReaders(context: TestContext, pi: MemoryPi) {
 
   const readers = [];
   for (const { name, method, offersCsv } of OPERATIONS) {
-    if (method !== "GET" && !name.endsWith("preview")) continue;
+    if (method !== "GET") continue;
 
-    for (const { query, body } of INPUTS[name] ?? [{}]) {
+    for (const { query } of INPUTS[name] ?? [{}]) {
       const request = `${name.replace("{room}", "lab")}?${new URLSearchParams(query)}`;
-      const pending = currentRequest.run(request, () => pi.call(request, body));
+      const pending = currentRequest.run(request, () => pi.call(request));
       const answer = await pi.office.wait(pending).catch(() => undefined);
       const { complete } = Object(answer);
       if (reading.has(request)) readers.push({ request, offersCsv, complete });
@@ -58,7 +55,7 @@ async function callReaders(context: TestContext, pi: MemoryPi) {
   }
 
   for (const { mock } of spies) mock.restore();
-  assert.ok(readers.length >= 9, JSON.stringify(readers));
+  assert.ok(readers.length >= 7, JSON.stringify(readers));
   return readers;
 }
 
@@ -97,12 +94,7 @@ test("an answer from the history is complete, or says that it isn't", async (con
   await context.test("the commands say so", async () => {
     const { port } = await serve(context, { pi });
     const { bearer } = await pi.createToken({ name: "Commands", role: "admin" });
-    const commands = [
-      "history lab temperature",
-      "history temperature",
-      "report",
-      "actuators preview-thermostat lab --from -2h",
-    ];
+    const commands = ["history lab temperature", "history temperature", "report"];
     for (const command of commands) {
       const words = [...command.split(" "), "--node", `http://127.0.0.1:${port}`];
       const running = run(words, { WATERCOOLER_TOKEN: bearer });

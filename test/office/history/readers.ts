@@ -1,6 +1,5 @@
-import { DAY_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { SECOND_MS } from "#base/time/time";
 import { instant } from "#feature/fields";
-import { historyFeature } from "#office/history/feature";
 import type { HistoryDocument } from "#office/history/schemas";
 import { reportFeature } from "#office/report/feature";
 import { type MemoryOffice, type MemoryPi, ROOT } from "../../support/memory-office.ts";
@@ -21,15 +20,6 @@ export const READERS: Readonly<Record<string, (pi: MemoryPi) => Promise<unknown>
   question: (pi) => pi.call("GET /v1/ask?q=highest+temperature+in+the+lab+today"),
   report: async (pi) => (await pi.use(reportFeature).complete({ period: "this-week" })).rooms,
   "CSV of the report": (pi) => pi.call("GET /v1/report?period=this-week", undefined, CSV),
-  "rule preview": async (pi) => {
-    const toMs = Math.floor(nowOf(pi) / MINUTE_MS) * MINUTE_MS;
-    const subjects = [{ room: "lab", kind: "temperature" }] as const;
-    const means = [];
-    for await (const steps of pi.use(historyFeature).finest(subjects, [toMs - DAY_MS, toMs])) {
-      means.push(steps.map(({ points }) => points[0]?.mean));
-    }
-    return means;
-  },
 };
 
 export const nowOf = (pi: MemoryPi) => pi.context.clock.wallMs();

@@ -16,19 +16,11 @@ import { actuatorPath } from "#office/control/shared/actuator-path";
 import { roomSchema } from "#office/rooms/schemas";
 import { besidesOverride } from "#office/thermostats/shared/next-change";
 import type { Cli } from "../../cli.ts";
-import {
-  addPeriod,
-  addPlaceFilters,
-  applyFilters,
-  explainEmpty,
-  type Filters,
-  fromOption,
-} from "../../filters.ts";
+import { addPlaceFilters, applyFilters, explainEmpty, type Filters } from "../../filters.ts";
 import { forShell, localTime, nextChangeLine, quantity, whyText } from "../../format.ts";
 import { apiAction, apiCommand, type CommandFile } from "../../options.ts";
 import { resolveTypedRoom, roomNames } from "../../room-names.ts";
 import type { Cell } from "../../table.ts";
-import { previewRule, previewThermostat } from "./preview-rule.ts";
 import { fetchThermostats, thermostatText } from "./thermostats.ts";
 
 const ACTUATOR_HELP = "the actuator's ID, name or kind (heating, cooling, ventilation or light)";
@@ -72,33 +64,6 @@ export const commands = {
       .argument("<room>", "the name of the room")
       .argument("<actuator>", ACTUATOR_HELP)
       .action(run(confirm));
-    addPeriod(
-      action(
-        "preview-rule",
-        "preview what a rule would have done, based on past readings",
-        'lab "kind: co2, above: 900, switch: ventilation"',
-      ),
-      fromOption("30 days before --to"),
-    )
-      .argument("<room>", "the name of the room")
-      .argument("<rule...>", "the rule, in the same format as in your office's settings")
-      .action(run(previewRule));
-    addPeriod(
-      action(
-        "preview-thermostat",
-        "preview what a thermostat would have done, based on past readings",
-        "lab --comfort 20",
-      ),
-      fromOption("30 days before --to"),
-    )
-      .argument("<room>", "the name of the room")
-      .option(
-        "--comfort <temperature>",
-        "the comfort temperature to try (default: the current setting)",
-      )
-      .option("--eco <temperature>", "the eco temperature to try (default: the current setting)")
-      .option("--cooling", "preview cooling instead of heating, in a room that has both")
-      .action(run(previewThermostat));
   },
 } satisfies CommandFile;
 

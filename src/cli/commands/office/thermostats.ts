@@ -84,7 +84,7 @@ function oneOf<const Word extends string>(words: readonly Word[], text: string):
 }
 
 /** Converts a temperature such as "21" or "70F" to °C. Throws an `ExitError` if it is invalid. */
-export function parseTemperature(text: string, degrees: Degrees): number {
+function parseTemperature(text: string, degrees: Degrees): number {
   const value = parseTarget("temperature", text, degrees);
   if (!value.ok) throw new ExitError(EXIT.failed, value.error.detail);
   return value.value;
@@ -121,7 +121,7 @@ function parseDays(text: string): Partial<WrittenHours> {
 export const fetchThermostats = (cli: Cli) =>
   cli.api.get("/v1/thermostats", v.array(thermostatSchema));
 
-export const fetchThermostat = (cli: Cli, room: string) =>
+const fetchThermostat = (cli: Cli, room: string) =>
   cli.api.get(`/v1/thermostats/${encodeURIComponent(room)}`, thermostatSchema);
 
 async function listThermostats(cli: Cli, filters: Filters): Promise<void> {

@@ -9,7 +9,7 @@
 // - `holdMs` is the longest time between two readings.
 
 import type { Hash } from "#base/rendezvous";
-import { CLOCK_SET_S, type Millis, SECOND_MS } from "#base/time/time";
+import type { Millis } from "#base/time/time";
 import type { OpenHour } from "../readings.ts";
 import { type Bucket, mergeReadings, rollUp } from "./bucket.ts";
 import type { HistoryFile, Seal, SegmentRow } from "./file-port.ts";
@@ -92,13 +92,6 @@ export class SegmentStore {
 
   read(state: SeriesState, tier: Tier, startMs: Millis): Segment | undefined {
     return this.range(state, tier, startMs, startMs + 1)[0];
-  }
-
-  /** Returns the start of the oldest raw or minute segment, or Infinity if there is none. */
-  fineMs(state: SeriesState): Millis {
-    const starts = [...this.listStarts(state, "minute"), ...this.listStarts(state, "raw")];
-    // Times before `CLOCK_SET_S` (2025) come from a clock that hadn't been set yet.
-    return Math.min(...starts.filter((startMs) => startMs >= CLOCK_SET_S * SECOND_MS));
   }
 
   /** Returns the start of each span of a tier that has readings, including the open hours. */

@@ -173,7 +173,6 @@ test("every operation that takes a room refuses an ambiguous name", async (conte
     [`PATCH /v1/nodes/${home.host.id}`]: { room },
     "POST /v1/tokens": { name: "Panel", role: "use", room },
     "POST /v1/rules": { ...RULE, room },
-    "POST /v1/rules/preview": { room, rule: RULE, from: "-1h" },
     "PATCH /v1/settings": { rules: [{ ...RULE, room }] },
     "PUT /v1/targets/Kitchen/temperature?create=yes": { value: 21 },
     "PUT /v1/office-file": { devices: { heater: { ...HEATER, node: "home-pi", room } } },
