@@ -83,6 +83,7 @@ test("a restored node gets its later writes back, and a second copy is reported 
   rmSync(data, { recursive: true });
   const restored = await run(["backup", "restore", file, "--config", `${data}.yaml`]);
   assert.equal(restored.code, 0, restored.stderr);
+  assert.match(restored.stdout, /doesn't undo any changes.*settings import FILE/);
 
   await office.start(original);
   await until(

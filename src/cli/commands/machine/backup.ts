@@ -122,6 +122,9 @@ async function restore(cli: Cli, file: string, options: RestoreArguments): Promi
   if (before !== null) lines.push(`The previous data has been moved to ${before}.`);
   lines.push(
     "Before you start this Pi, make sure that the original Pi is switched off.",
+    "If your office has other Pis, restoring a backup doesn't undo any changes, because those " +
+      "Pis send them again. To bring back deleted devices, rooms or settings, run " +
+      '"watercooler settings import FILE" with an earlier export.',
     "If this is the only Pi left in your office, all passwords, API tokens and join codes have " +
       "been reset to their state in the backup. Repeat any password changes and revocations that " +
       "you have made since then.",
