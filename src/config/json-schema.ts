@@ -33,8 +33,10 @@ export function officeJsonSchema(): JsonSchema {
 
 /** Describes every device platform for the API, including the JSON Schema of its settings. */
 export function platformDocuments() {
-  const platforms = Object.entries<Pick<Platform, "settings" | "i2c">>(PLATFORMS);
-  return platforms.map(([name, { settings, i2c }]) => {
+  const platforms = Object.entries<
+    Pick<Platform, "settings" | "i2c" | "reach"> & { readonly isInNetwork?: boolean }
+  >(PLATFORMS);
+  return platforms.map(([name, { settings, i2c, reach, isInNetwork }]) => {
     const role = roleOf(name);
     const { update_interval = commonSettings.update_interval } = settings;
     const entries: v.ObjectEntries = {
@@ -51,6 +53,7 @@ export function platformDocuments() {
     return {
       name,
       role,
+      is_wired: reach === undefined && !isInNetwork && name !== "push",
       fail_safe: failSafeOf(name),
       settings: toJsonSchema(v.object(entries), OPTIONS),
     };

@@ -90,6 +90,9 @@ async function startAdding(choice: string, name: string): Promise<void> {
   for (const title of PATHS[choice] ?? []) {
     await page.locator(".device-choices b", { hasText: title }).click();
   }
+
+  // The Pi is optional for a device on the network.
+  if (["Split unit", "Tasmota plug", "Shelly plug"].includes(choice)) await unfold("More");
   await field("Pi").selectOption({ label: `pi-${pi.number}` });
   await field("Name").fill(name);
 }
@@ -281,7 +284,6 @@ test("the forms of other devices store what was typed, and show a conflict at it
   await toggleAccountMenu(page);
   await page.getByRole("radio", { name: "Português" }).click();
   await waitForText(page.locator(".field.wrong"), /Endereço.*usado por “Tasmota plug”/);
-  await unfold("Mais");
   await screenshot(page, "add-portuguese");
 
   const stored = () =>

@@ -38,7 +38,8 @@ test("a sensor is added by its MQTT topic", { skip: skip || noMosquitto() }, asy
 
   const field = (name: string) => page.locator(`[id="setting-mqtt_sensor.${name}"]`);
   const preview = page.getByRole("region", { name: "Last message" });
-  await field("node").selectOption({ label: "hall-pi" });
+  await field("place").fill("Hall");
+  assert.equal(await field("node").isVisible(), false, "only wired devices ask for a Pi");
   await field("name").fill("Air");
   await field("topic").fill(TOPIC);
   await preview.getByText(MESSAGE).waitFor();

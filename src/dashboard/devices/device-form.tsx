@@ -110,7 +110,11 @@ export function DeviceForm({ office, id, settings, room }: Props) {
   };
 
   const mqttFields = findMqttFields(values);
-  const required = ["platform", "node", "name", ...(schema.required ?? []), ...mqttFields.required];
+  const required = ["platform", "name", ...(schema.required ?? []), ...mqttFields.required];
+  // A new device only needs a Pi if it is wired. Without a Pi, it has no default room.
+  if (id !== undefined || platform.is_wired !== false) required.push("node");
+  else if (pi === undefined) required.push("place");
+
   const pathOf = (name: string) => `${platform.name}.${name}`;
 
   // Returns the label and help text for a path such as "relay.pin".

@@ -155,6 +155,7 @@ export const devicePatchBody = v.pipe(
 export const platformSchema = v.object({
   name: v.string(),
   role: word(["sensor", "actuator"]),
+  is_wired: optionalField(v.boolean(), "Whether only the device's own Pi can use the device."),
   fail_safe: optionalField(
     v.union([
       v.object({ type: v.picklist(PLAIN_FAIL_SAFES) }),
