@@ -26,6 +26,21 @@ test("the audit log describes a rule as a sentence, and gives each limit its uni
   assert.match(stdout, /65 %/);
 });
 
+test("changing a setting prints one line, without any secret", async (context) => {
+  const run = await startOfficeInFahrenheit(context);
+  const changes = [
+    ["presence.away_after 10min", "Set presence.away_after to 10min.\n"],
+    ["presence.away_after null", "Cleared presence.away_after.\n"],
+    ["mqtt { username: pi, password: hush }", "Saved mqtt.\n"],
+    ["mqtt.password quiet", "Saved mqtt.password.\n"],
+  ];
+
+  for (const [change, expected] of changes) {
+    const { stdout, stderr } = await run(`settings set ${change}`);
+    assert.equal(stdout + stderr, expected);
+  }
+});
+
 test("calibration needs a unit in an office that uses °F, and a recent reading", async (context) => {
   const run = await startOfficeInFahrenheit(context);
   await run("devices add push --name Desk");

@@ -22,7 +22,7 @@ test("commands don't show the ID of a removed Pi", async (context) => {
     assert.equal(code, 0, `${line}: ${stderr}`);
     return stdout;
   };
-  await cli("pis remove hall-pi");
+  assert.match(await cli("pis remove hall-pi"), /^Permanently removed hall-pi\..*\n$/);
 
   assert.match(await cli("devices"), /hall-pi \(removed\)/);
   for (const line of ["devices", "devices show desk", "targets", "tokens", "audit-log", "pis"]) {

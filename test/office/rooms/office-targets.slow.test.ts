@@ -52,7 +52,7 @@ test("targets and settings are the same on all nodes, and survive a kill -9", as
 
   const settings = (node: NodeProcess, ...args: string[]) => node.cli("settings", ...args);
   const setting = await settings(first, "set", "presence.away_after", "10min");
-  assert.match(setting.stdout, /are now using these settings\.\n\npresence:\n/);
+  assert.equal(setting.stdout, "Set presence.away_after to 10min.\n");
   assertFailed(
     await settings(first, "set", "presence.away_after", "10"),
     1,

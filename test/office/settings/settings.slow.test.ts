@@ -110,7 +110,7 @@ test("the editor only gets the settings file, and saving invalid text deletes no
     return spawnSync("script", ["-qec", command, "/dev/null"], { env, encoding: "utf8" }).stdout;
   };
 
-  assert.match(save("presence: { away_after: 7min }"), /now using these settings/);
+  assert.match(save("presence: { away_after: 7min }"), /Saved your changes to .*presence/);
 
   const [, draft = ""] = /kept in (\S+).*must contain settings/s.exec(save("oops")) ?? [];
   assert.equal(readFileSync(draft, "utf8"), "oops\n");

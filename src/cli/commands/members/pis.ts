@@ -253,11 +253,12 @@ async function removePi(
     cli.api.send("DELETE", `/v1/nodes/${id}?${query}`),
   );
 
+  const nextSteps = lost ? `\n${review.text}${STEPS_AFTER_LOSS}` : "";
   const removed = `${successor ? "the old " : ""}${name ?? shortId(id)}`;
   cli.report(
     { id, name, successor: successor?.id ?? null, full_access: review.items },
     `${handover}Permanently removed ${removed}. Its history and any settings that were changed ` +
-      `through it are kept.\n\n${review.text}${lost ? STEPS_AFTER_LOSS : ""}`,
+      `through it are kept.\n${nextSteps}`,
   );
 }
 

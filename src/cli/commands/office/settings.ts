@@ -76,9 +76,8 @@ async function show(cli: Cli, key?: string): Promise<void> {
 /**
  * Saves a patch. It only has the user's own changes, so that others' concurrent changes are kept.
  */
-async function change(cli: Cli, patch: Values): Promise<void> {
-  const next = cli.api.checked(PATH, await cli.api.send("PATCH", PATH, patch), settingsSchema);
-  cli.report(next, `Saved. All connected Pis are now using these settings.\n\n${describe(next)}`);
+async function change(cli: Cli, patch: Values): Promise<SettingsDocument> {
+  return cli.api.checked(PATH, await cli.api.send("PATCH", PATH, patch), settingsSchema);
 }
 
 function showOne(cli: Cli, key: string, current: SettingsDocument): void {
@@ -107,11 +106,20 @@ function showOne(cli: Cli, key: string, current: SettingsDocument): void {
 async function set(cli: Cli, key: string, words: readonly string[]): Promise<void> {
   const path = key.split(".");
   const text = words.join(" ");
+  if (text === "null") {
+    return cli.report(await change(cli, withValue({}, path, null)), `Cleared ${key}.\n`);
+  }
+
   // Don't parse secrets as YAML, which could read them as numbers or cut them off at a "#". A
   // channel name that starts with "#" would be read as a comment too.
   const isText = SECRET_NAME.test(path.at(-1) ?? "") || text.startsWith("#");
-  if (text === "null") return change(cli, withValue({}, path, null));
-  await change(cli, withValue({}, path, isText ? text : parseYamlValue(key, text)));
+  const value = isText ? text : parseYamlValue(key, text);
+  const saved = await change(cli, withValue({}, path, value));
+
+  // Print the value from the Pi's response, in which secrets are hidden.
+  const shown = valueAt(saved.values, path);
+  const isPrintable = shown !== undefined && typeof shown !== "object" && shown !== "(set)";
+  cli.report(saved, isPrintable ? `Set ${key} to ${shown}.\n` : `Saved ${key}.\n`);
 }
 
 async function test(cli: Cli, name: string): Promise<void> {
@@ -159,9 +167,13 @@ async function edit(cli: Cli): Promise<void> {
       );
 
     const edited = await readOfficeFile(cli, file);
-    await change(cli, patchBetween(current.values, edited.values) ?? {}).catch((error) => {
+    const patch = patchBetween(current.values, edited.values) ?? {};
+    const saved = await change(cli, patch).catch((error) => {
       throw withLineNumbers(edited, error);
     });
+
+    const sections = Object.keys(patch).join(", ");
+    cli.report(saved, sections ? `Saved your changes to ${sections}.\n` : "Nothing has changed.\n");
   } catch (error) {
     cli.stderr(`Your edits have been kept in ${file}\n`);
     throw error;
