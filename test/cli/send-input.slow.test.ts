@@ -1,9 +1,11 @@
 import assert from "node:assert/strict";
 import { Readable } from "node:stream";
 import test from "node:test";
+import { KIND_NAMES } from "#base/readings/kind";
 import { ApiError, unreachable } from "#cli/client";
-import { parseLine, type SentReading } from "#cli/commands/send/line";
+import { type GivenFields, parseLine, type SentReading } from "#cli/commands/send/line";
 import { ReadingStream } from "#cli/commands/send/stream";
+import { runInProcess } from "./in-process.ts";
 
 const START_MS = Date.UTC(2026, 11, 1);
 const LAB = { room: "lab", kind: "count" };
@@ -16,6 +18,7 @@ async function pipe(
   chunks: readonly string[],
   errorOf: (nowMs: number, readings: readonly SentReading[]) => Error | false,
   signal = new AbortController().signal,
+  given: GivenFields = LAB,
 ) {
   const requests: (readonly SentReading[])[] = [];
   const warnings: string[] = [];
@@ -36,7 +39,7 @@ async function pipe(
     },
   });
 
-  await stream.send(Readable.from(chunks), LAB);
+  await stream.send(Readable.from(chunks), given);
   return {
     counts: stream.counts,
     requests,
@@ -142,4 +145,19 @@ test("lines that are still unsent at Ctrl-C count as failed", async () => {
     sent: 0,
     failed: 2,
   });
+});
+
+test("unsupported kinds are named once, with the complete list of kinds", async () => {
+  const kinds = `: ${KIND_NAMES.join(", ")}.`;
+  const lines = ['{"temperature":21,"smell":18,"luck":90}\n', "temperature=21 smell=18 luck=90\n"];
+  for (const line of lines) {
+    const { values, warnings } = await pipe([line, line], () => false, undefined, { room: "lab" });
+    assert.deepEqual(values, [21, 21]);
+    assert.deepEqual(warnings, [
+      `line 1: Skipped smell, luck, because only these kinds of reading are supported${kinds}`,
+    ]);
+  }
+
+  const { stderr } = await runInProcess(["send", "lab", "smell", "18"], {});
+  assert.ok(stderr.includes(`"smell". Choose from${kinds}`), stderr);
 });

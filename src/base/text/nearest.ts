@@ -27,13 +27,11 @@ export function nearest(word: string, known: readonly string[]): string | undefi
   return best;
 }
 
-/** Says that a name is unknown, and suggests the nearest one or lists some of the known ones. */
+/** Says that a name is unknown, and suggests the nearest one or lists the known ones. */
 export function unknownName(what: string, wanted: string, names: readonly string[]): string {
   const unknown = `There is no ${what} "${wanted}".`;
   const near = nearest(wanted, names);
   if (near) return `${unknown} Did you mean "${near}"?`;
   if (names.length === 0) return `${unknown} None have been added yet.`;
-
-  const more = names.length > 10 ? ", ..." : ".";
-  return `${unknown} Choose from: ${names.slice(0, 10).join(", ")}${more}`;
+  return `${unknown} Choose from: ${names.join(", ")}.`;
 }

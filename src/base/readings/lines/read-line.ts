@@ -33,6 +33,11 @@ export interface LineOptions {
   readonly unit?: string | undefined;
   /** The labels or paths to read, separated by commas, such as "BME280.Temperature". */
   readonly field?: string | undefined;
+  /**
+   * Receives the labels of the numbers that are skipped because their kinds aren't supported,
+   * separated by commas. It isn't called if the user has chosen a kind or fields.
+   */
+  readonly onUnsupported?: (labels: string) => void;
 }
 
 /** A value in the unit in which it was written. Other fields, such as `sensor`, are unchecked. */
@@ -154,6 +159,11 @@ function readFields(
   );
   if (chosen.length === 0) return explainNoReadings(fields, options);
 
+  if (options.onUnsupported && wanted === undefined && options.field === undefined) {
+    const unsupported = fields.filter(isUnsupported);
+    if (unsupported.length > 0) options.onUnsupported(listPaths(unsupported));
+  }
+
   const readings: SentMeasurement[] = [];
   let missingUnitError: LineResult | undefined;
   for (const kind of new Set(chosen.map((field) => field.kind))) {
@@ -252,6 +262,10 @@ function explainNoReadings(fields: readonly LineField[], options: LineOptions): 
 
   const likely = numbers.filter(({ path }) => readLabel(path));
   return refuse("line-unknown-labels", listPaths(likely.length > 0 ? likely : numbers));
+}
+
+function isUnsupported({ path, text }: LineField): boolean {
+  return path.length > 0 && /^-?\d/.test(text) && readLabel(path) === undefined;
 }
 
 function listPaths(fields: readonly LineField[]): string {

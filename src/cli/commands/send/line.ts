@@ -2,7 +2,12 @@
 // the shared parser in `base/readings/lines`, and adds the room and the sensor.
 
 import * as v from "valibot";
-import { type LineResult, readLine, readRecord } from "#base/readings/lines/read-line";
+import {
+  type LineOptions,
+  type LineResult,
+  readLine,
+  readRecord,
+} from "#base/readings/lines/read-line";
 import { isNoValue, kindOfName, readValue } from "#base/readings/parse-value";
 import { err, ok, type Result } from "#base/result";
 import { explainIssue } from "#feature/schema-issue";
@@ -29,7 +34,7 @@ const LABELLED_NUMBER = /[:=]\s*-?\d/;
  */
 export function parseLine(
   text: string,
-  given: GivenFields,
+  given: GivenFields & LineOptions,
   nowWallMs = Date.now(),
 ): Result<readonly SentReading[]> {
   const isJson = text.startsWith("{");

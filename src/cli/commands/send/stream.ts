@@ -4,6 +4,7 @@
 import { createInterface } from "node:readline";
 import { PassThrough, type Readable } from "node:stream";
 import { EXIT, ExitError } from "#base/exit";
+import { KIND_NAMES } from "#base/readings/kind";
 import { isTooOld, valueAndAge } from "#base/readings/measurement";
 import { asSentence } from "#base/text/as-sentence";
 import { type Clock, type Millis, SECOND_MS } from "#base/time/time";
@@ -15,6 +16,8 @@ import { type GivenFields, parseLine, type SentReading } from "./line.ts";
 const BATCH_LINES_MAX = 100;
 /** When about this many lines are queued, reading pauses, which makes the script wait. */
 const WAITING_LINES_MAX = 10_000;
+/** Limits the warnings about unsupported kinds, in case a script's labels keep changing. */
+const UNSUPPORTED_WARNINGS_MAX = 100;
 const RETRY_MS = SECOND_MS;
 /** A line that is sent within this time gets no timestamp, so a wrong local clock does no harm. */
 const UNDATED_DELAY_MS_MAX = 10 * SECOND_MS;
@@ -42,6 +45,7 @@ interface Line {
 /** Sends lines in order. It reports and skips invalid lines, and retries temporary failures. */
 export class ReadingStream {
   readonly counts = { sent: 0, failed: 0 };
+  private readonly unsupported = new Set<string>();
   private isRetrying = false;
   private unauthorizedTries = 0;
 
@@ -79,7 +83,8 @@ export class ReadingStream {
       const text = raw.trim();
       if (text === "" || text.startsWith("#")) return;
 
-      const parsed = parseLine(text, given);
+      const onUnsupported = (labels: string) => this.warnOfUnsupported(number, labels);
+      const parsed = parseLine(text, { ...given, onUnsupported });
       if (!parsed.ok) return this.fail(number, parsed.error);
       if (parsed.value.length === 0) {
         return this.deps.warn(`line ${number}: This line was skipped, because it has no value.`);
@@ -187,6 +192,17 @@ export class ReadingStream {
     const waitedMs = clock.monotonicMs() - readMs;
     if (waitedMs <= UNDATED_DELAY_MS_MAX) return reading;
     return { ...reading, at: reading.at ?? Math.round(clock.wallMs() - waitedMs) };
+  }
+
+  /** Warns only once about the same labels, because a script repeats them on every line. */
+  private warnOfUnsupported(number: number, labels: string): void {
+    if (this.unsupported.has(labels) || this.unsupported.size >= UNSUPPORTED_WARNINGS_MAX) return;
+
+    this.unsupported.add(labels);
+    this.deps.warn(
+      `line ${number}: Skipped ${labels}, because only these kinds of reading are supported: ` +
+        `${KIND_NAMES.join(", ")}.`,
+    );
   }
 
   private fail(number: number, reason: string): void {
