@@ -80,8 +80,10 @@ export async function answerQuestion(
   if (office.isReadOnly && proposedChange) texts.push(phrasing.text("needsLink"));
 
   // An incomplete answer links to the dashboard. Answers about bookings always count as incomplete,
-  // because they only cover today.
-  const isComplete = isAnswered && !phrasing.hasOmissions && intent.type !== "bookings";
+  // because they only cover today. So do answers about past leaks, which the Alerts page lists.
+  const isPartial =
+    intent.type === "bookings" || (intent.type === "past" && intent.kind === "leak");
+  const isComplete = isAnswered && !phrasing.hasOmissions && !isPartial;
   const link = isComplete ? undefined : chooseLink(terms, office, phrasing);
 
   return {

@@ -47,6 +47,9 @@ function findPageOfTopic(question: Sentence, view: AskView): Page | undefined {
   if (question.has("nodes") && question.has("address")) return ["seePis", "pis"];
   if (question.has("address", "device", "subnet", "host", "ip", "mac"))
     return ["seeHosts", "network"];
+
+  const isAboutAlerts = question.has("nodes", "broken") || question.kind === "leak";
+  if (isAboutAlerts && question.time.tense === "past") return ["seePastAlerts", "problems"];
   if (question.has("nodes", "broken")) return ["seeAlerts", "problems"];
   return question.has("person") ? ["seePeople", "people"] : undefined;
 }

@@ -47,3 +47,21 @@ test("an answer that leaves out some rooms links to all of them", async () => {
     assert.equal(link?.path, "/#/", answer);
   }
 });
+
+test("a question about the past isn't answered with the present state", async () => {
+  const questions = [
+    ["Has there been a leak?", "/#/problems"],
+    ["Have we had a leak?", "/#/problems"],
+    ["Did the kitchen flood?", "/#/problems"],
+    ["Tem havido fugas?", "/#/problems"],
+    ["Has a Pi been offline?", "/#/problems"],
+    ["Has the heating been on?", QUERIES],
+    ["How warm has the lab been?", undefined],
+  ] as const;
+
+  for (const [question, path] of questions) {
+    const { intent, link } = await answerQuestion(question, OFFICE);
+    assert.match(intent, /^(past|unknown)$/, question);
+    assert.equal(link?.path, path, question);
+  }
+});

@@ -127,10 +127,10 @@ const VOCABULARY: Vocabulary = {
       a, an, the, it, its, on, at, of, for, to, with, from, by, about, and, but, also, so, then, if,
       whether, please, pls, now, right now, currently, current, at the moment, rn, atm, still, yet,
       already, again, i, me, my, we, us, our, you, your, they, he, she, this, that, these, those,
-      any, some, other, another, else, do, does, can, could, would, have, has, had, be, being, get,
+      any, some, other, another, else, do, does, can, could, would, have, has, be, being, get,
       got, getting, become, became, start, tell, show, give, check, see, know, look, doing, feel,
       like, too, very, really, quite, pretty, bit, little, much, many, just, actually, value,
-      reading, level, data, c, inside, during, over, per, oclock, say, ever, asap, quick, quickly,
+      reading, level, data, c, inside, during, over, per, oclock, say, asap, quick, quickly,
       quick question, sorry, hmm, oh, well, btw, mate, guys, bot, watercooler, does anyone know,
       anyone know, i wonder, just wondering, i want to know, i need to know, id like to know
     `,
@@ -180,7 +180,7 @@ const VOCABULARY: Vocabulary = {
       play, send, buy, remind, restart, reboot, unlock, delete
     `,
     was: "was, were, wasnt, did it get, history",
-    did: "did, been",
+    did: "did, been, had, ever",
     future: `
       will, wont be, going to, gonna, tomorrow, later, soon, next, forecast, how long until,
       how long till

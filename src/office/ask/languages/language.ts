@@ -152,7 +152,7 @@ export type WordTag =
   // Time
   /** Makes a question one about the past. */
   | "was"
-  /** Only refers to the past if a time is given. "Did everybody leave?" is about the present. */
+  /** Usually refers to the past, but "Did everybody leave?" is about the present. */
   | "did"
   | "future"
   | "at"

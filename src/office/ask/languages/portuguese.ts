@@ -156,7 +156,7 @@ const VOCABULARY: Vocabulary = {
       envia, toca, reinicia
     `,
     was: "esteve, estiveram, estava, estavam, houve, foi, era, fez, fazia, histórico",
-    did: "tem estado, tem sido, aqueceu, arrefeceu, chegou, usou",
+    did: "tem estado, tem sido, tem havido, tivemos, aqueceu, arrefeceu, chegou, usou",
     future: `
       amanhã, vai, vão, logo, mais logo, próxima, próximo, previsão, daqui a, quanto tempo falta
     `,

@@ -96,7 +96,7 @@ export function readTime(
   // The question has no usable time, so all of its terms stay in `rest`. "Before" needs a moment:
   // "before 9:30" is usable, but "before yesterday" isn't.
   if (span === undefined || (preposition === "before" && !span.isMoment)) {
-    const tense = has("was") ? "past" : "now";
+    const tense = has("was") || (has("did") && !asksAboutOutcome(terms)) ? "past" : "now";
     return { time: { tense, span: today, isNamed: false, isBeforeToday: false }, rest: terms };
   }
 
@@ -124,6 +124,14 @@ export function readTime(
     time: { tense: decideTense(), span, isNamed: true, isBeforeToday: span.fromMs < today.fromMs },
     rest: terms.filter((term) => !isPartOfTime(term) && !prepositions.includes(term)),
   };
+}
+
+/**
+ * Whether a question asks how the present state came about, as in "how long has the heater been on"
+ * or "did everybody leave". In contrast, "has there been a leak" is about the past.
+ */
+function asksAboutOutcome(terms: readonly Term[]): boolean {
+  return terms.some((term) => is(term, "howLong", "when", "why", "gone", "arrived"));
 }
 
 /** A time as the question words it, before it is converted into a span. */
