@@ -6,6 +6,7 @@ import { selfSchema } from "#office/status/schemas";
 import type { NodeClient } from "./client.ts";
 import { apiClient, type NodeApiOptions } from "./connect.ts";
 import type { CliDeps } from "./deps.ts";
+import type { Zone } from "./format.ts";
 import { type Cell, type TerminalColumn, table, terminalOf } from "./table.ts";
 
 /** The context of one run of a command: the process's environment and the common options. */
@@ -31,10 +32,15 @@ export interface Cli extends CliDeps {
   ): string;
   /** Returns the office's temperature unit. */
   degrees(): Promise<Degrees>;
+  /** Returns the office's time zone. */
+  zone(): Promise<Zone>;
 }
 
 export function cliOf(deps: CliDeps, options: NodeApiOptions): Cli {
   let client: NodeClient | undefined;
+  // A command that already has its data mustn't fail over the unit or the time zone.
+  const fetchSelf = () => cli.api.get("/v1/nodes/self/status", selfSchema).catch(() => undefined);
+
   const cli: Cli = {
     ...deps,
     json: options.json === true,
@@ -61,11 +67,8 @@ export function cliOf(deps: CliDeps, options: NodeApiOptions): Cli {
       const rows = items.map((item) => columns.map(({ cell }) => cell(item)));
       return table(columns, rows, terminalOf(deps));
     },
-    async degrees() {
-      // Fall back to °C, so that a command that already has its data doesn't fail over the unit.
-      const self = await cli.api.get("/v1/nodes/self/status", selfSchema).catch(() => undefined);
-      return self?.temperature_unit === "F" ? "F" : "C";
-    },
+    degrees: async () => ((await fetchSelf())?.temperature_unit === "F" ? "F" : "C"),
+    zone: async () => (await fetchSelf())?.time_zone,
   };
   return cli;
 }

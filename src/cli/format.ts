@@ -2,11 +2,12 @@
 // English, but numbers and dates follow the terminal's locale.
 
 import { type Degrees, fromCelsius } from "#base/language/degrees";
-import { Formats, onThisClock } from "#base/language/formats";
+import { Formats } from "#base/language/formats";
 import type { ActuatorKind, Switched } from "#base/readings/actuator";
 import { isKind, isUnit, UNITS, unitOf } from "#base/readings/kind";
 import { kindName } from "#base/readings/kind-name";
 import { nameOfRoomKey } from "#base/text/room-name";
+import { localDate as inZone } from "#base/time/week";
 import { explainInEnglish, type Reason } from "#office/control/shared/actuator-reason";
 import type { NextChangeDocument } from "#office/thermostats/schemas";
 import { explainNextChange, type NextChangeFormat } from "#office/thermostats/shared/next-change";
@@ -46,23 +47,27 @@ export function ago(seconds: number): string {
   return seconds < 1 ? "now" : `${duration(seconds)} ago`;
 }
 
-/** Formats an ISO timestamp in the local time zone, such as "2026-11-21 08:00". */
-export function localTime(iso: string): string {
+/** The office's time zone. If no Pi can tell it, times are printed in UTC and labelled as such. */
+export type Zone = string | undefined;
+
+/** Formats an ISO timestamp in the office's time zone, such as "2026-11-21 08:00". */
+export function localTime(iso: string, zone: Zone): string {
   const at = new Date(iso);
   if (Number.isNaN(at.getTime())) return iso;
-  return `${localDate(at)} ${localClock(at)}`;
+  return `${localDate(at, zone)} ${localClock(at, zone)}`;
 }
 
-export function localDate(at: Date): string {
-  return terminalFormats("LC_TIME").date(onThisClock(at), "digits");
+export function localDate(at: Date, zone: Zone): string {
+  return terminalFormats("LC_TIME").date(inZone(zone ?? "UTC", at.getTime()), "digits");
 }
 
-export function localClock(at: Date): string {
-  return terminalFormats("LC_TIME").time(onThisClock(at));
+export function localClock(at: Date, zone: Zone): string {
+  const time = terminalFormats("LC_TIME").time(inZone(zone ?? "UTC", at.getTime()));
+  return zone === undefined ? `${time} UTC` : time;
 }
 
-export function localSeconds(at: Date): string {
-  const time = terminalFormats("LC_TIME").time(onThisClock(at), "second");
+export function localSeconds(at: Date, zone: Zone): string {
+  const time = terminalFormats("LC_TIME").time(inZone(zone ?? "UTC", at.getTime()), "second");
   // Pad a single-digit hour, so that times line up in a column.
   return time.replace(/^\d\b/, " $&");
 }

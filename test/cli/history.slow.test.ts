@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { fakeNode, run } from "../support/cli-harness.ts";
+import { fakeNode, run, SELF } from "../support/cli-harness.ts";
 
 const PATH = "/v1/history?room=lab&kind=temperature&step=600&from=-2h";
+const STATUS = "/v1/nodes/self/status";
 const timeAt = (minutes: number) => new Date(Date.UTC(2026, 10, 21, 8, minutes)).toISOString();
 const SERIES = {
   room: "lab",
@@ -19,7 +20,7 @@ const CSV =
 const ARGS = ["history", "lab", "temperature", "--from", "-2h", "--step", "10min"];
 
 test("history draws a chart with gaps, the value range and a time axis", async (context) => {
-  const { url, asked } = await fakeNode(context, { [PATH]: SERIES });
+  const { url, asked } = await fakeNode(context, { [PATH]: SERIES, [STATUS]: SELF });
   const env = { TZ: "UTC" };
   const drawn = await run([...ARGS, "--node", url], env);
   assert.equal(drawn.code, 0, drawn.stderr);
@@ -29,20 +30,20 @@ test("history draws a chart with gaps, the value range and a time axis", async (
   assert.match(lines[1] ?? "", /^31 °C {10,}.*█$/);
   assert.match(lines[8] ?? "", /^20 °C ▁[▁-█]{3}···█{5}$/);
   assert.match(lines[9] ?? "", /^ {6}08:00 +10:00$/);
-  assert.deepEqual(
-    new Set(asked),
-    new Set([PATH, "/v1/nodes/self/status", "/v1/rooms", "/v1/rooms/lab"]),
-  );
+  assert.deepEqual(new Set(asked), new Set([PATH, STATUS, "/v1/rooms", "/v1/rooms/lab"]));
 });
 
-test("history uses the terminal's locale and time zone", async (context) => {
+test("history uses the terminal's locale and the office's time zone", async (context) => {
   const points = [[timeAt(0), 21.5, 21.5, 21.5]];
-  const { url } = await fakeNode(context, { [PATH]: { ...SERIES, points } });
+  const { url } = await fakeNode(context, {
+    [PATH]: { ...SERIES, points },
+    [STATUS]: { ...SELF, time_zone: "Asia/Tokyo" },
+  });
   const terminals = [
-    [{ LANG: "de_DE@euro", TZ: "Europe/Berlin" }, /21,5 °C.*\b0?9:00/s],
-    [{ LANG: "en_US.UTF-8", TZ: "America/St_Johns" }, /21\.5 °C.*4:30\sAM/s],
+    [{ LANG: "de_DE@euro", TZ: "Europe/Berlin" }, /21,5 °C.*17:00/s],
+    [{ LANG: "en_US.UTF-8", TZ: "America/St_Johns" }, /21\.5 °C.*5:00\sPM/s],
     // This is a valid locale for the system, but not a language tag.
-    [{ LANG: "de_DE.UTF-8", LC_ALL: "POSIX", TZ: "UTC" }, /21\.5 °C.*08:00/s],
+    [{ LANG: "de_DE.UTF-8", LC_ALL: "POSIX", TZ: "UTC" }, /21\.5 °C.*17:00/s],
   ] as const;
 
   for (const [env, expected] of terminals) {
@@ -63,7 +64,7 @@ test("history --json and --csv print the node's response unchanged", async (cont
 });
 
 test("history says when there are no readings, and shows boolean readings as percentages", async (context) => {
-  const empty = await fakeNode(context, { [PATH]: { ...SERIES, points: [] } });
+  const empty = await fakeNode(context, { [PATH]: { ...SERIES, points: [] }, [STATUS]: SELF });
   const nothing = await run([...ARGS, "--node", empty.url], { TZ: "UTC" });
   assert.match(
     nothing.stdout,

@@ -39,7 +39,7 @@ async function signedIn(context: TestContext) {
 test("a saved login is only sent to the address that it is for", async (context) => {
   const { cli, pi } = await signedIn(context);
   await cli("admins");
-  assert.deepEqual(pi.tokens, [`Bearer ${TOKEN}`]);
+  assert.deepEqual(new Set(pi.tokens), new Set([`Bearer ${TOKEN}`]));
 
   // The second Pi claims to belong to the same office.
   const other = await recordingPi(context);

@@ -68,7 +68,8 @@ test("ages, times, values and sizes are formatted for people to read", () => {
     "2 hours ago",
     "2 days ago",
   ]);
-  assert.match(localTime("2026-11-21T08:00:00.000Z"), /^2026-11-2\d \d\d:\d\d$/);
+  assert.equal(localTime("2026-11-21T08:00:00.000Z", "Asia/Tokyo"), "2026-11-21 17:00");
+  assert.equal(localTime("2026-11-21T08:00:00.000Z", undefined), "2026-11-21 08:00 UTC");
   assert.equal(quantity(21.46, "degC"), "21.5 °C");
   assert.equal(quantity(3.3004, "V"), "3.3 V");
   assert.equal(quantity(640.4, "ppm"), "640 ppm");

@@ -46,7 +46,7 @@ const cache = new Map<string, unknown>();
  * locale determines separators, the order of a date's parts, and whether the clock has 12 hours.
  *
  * A parameter called `local` is a shifted time whose UTC fields show the reader's local time, as
- * returned by `localDate` and `onThisClock`.
+ * returned by `localDate`.
  */
 export class Formats {
   /**
@@ -153,12 +153,6 @@ export class Formats {
     // Intl would keep the sign of a value that rounds to 0.
     return formatter.format(Math.abs(value) < 0.5 / 10 ** decimals ? 0 : value);
   }
-}
-
-/** Shifts a time so that its UTC fields show this computer's local time, as `Formats` expects. */
-export function onThisClock(at: Date | Millis | string): Date {
-  const date = new Date(at);
-  return new Date(date.getTime() - date.getTimezoneOffset() * MINUTE_MS);
 }
 
 function formatDate(

@@ -139,6 +139,7 @@ test("every type of alert has one start time on all Pis, can be silenced and ent
   const silenced = (await readEverywhere("/v1/alerts")).filter((alert) => alert.silenced_until);
   assert.equal(silenced.length, alerts.length);
 
+  const { time_zone: zone } = await pi.call<{ time_zone: string }>("GET /v1/nodes/self/status");
   const run = await connectCommands(context, pi);
   const assertPrinted = async (words: string[], expected: readonly AlertDocument[]) => {
     assert.deepEqual(JSON.parse((await run(...words, "--json")).stdout), expected);
@@ -149,9 +150,11 @@ test("every type of alert has one start time on all Pis, can be silenced and ent
       const parts = [
         alert.id,
         alert.severity.toUpperCase(),
-        localTime(alert.started_at),
+        localTime(alert.started_at, zone),
         problemSentence(alert, "en", TERMINAL),
-        ...(alert.silenced_until ? [`silenced until ${localTime(alert.silenced_until)}`] : []),
+        ...(alert.silenced_until
+          ? [`silenced until ${localTime(alert.silenced_until, zone)}`]
+          : []),
       ];
       for (const part of parts)
         assert.ok(entries[index]?.includes(part), `${part} in ${entries[index]}`);

@@ -90,9 +90,10 @@ async function find(cli: Cli, wanted: string) {
 
 async function list(cli: Cli): Promise<void> {
   const administrators = await fetchAdministrators(cli);
+  const zone = await cli.zone();
   const table = cli.table(administrators, [
     { title: "NAME", cell: ({ name }) => name },
-    { title: "ADDED", cell: ({ created_at }) => localTime(created_at) },
+    { title: "ADDED", cell: ({ created_at }) => localTime(created_at, zone) },
     { title: "ADDED BY", cell: ({ created_by }) => describeCreator(created_by.name), dropRank: 1 },
     { title: "ID", cell: ({ id }) => id, dropRank: 2 },
   ]);
@@ -102,7 +103,7 @@ async function list(cli: Cli): Promise<void> {
 
 async function listFullAccess(cli: Cli): Promise<void> {
   const items = await fetchFullAccess(cli);
-  cli.report(items, formatFullAccess("The following have full access", items));
+  cli.report(items, formatFullAccess("The following have full access", items, await cli.zone()));
 }
 
 async function signOut(cli: Cli, wanted: string): Promise<void> {
@@ -189,16 +190,18 @@ async function remove(cli: Cli, wanted: string, options: RemoveOptions): Promise
       : keep.map((nameOrId) => findByNameOrId(created, nameOrId, "API token or join code"));
   const revoked = created.filter((item) => !kept.includes(item));
 
+  const zone = await cli.zone();
   const preview = section(
     `${name} created the following, which will be revoked unless you add --keep:`,
-    revoked.map(describeItem),
+    revoked.map((item) => describeItem(item, zone)),
   );
   if (options.dryRun) {
     const remaining = items.filter(
       (item) =>
         item.on_removal !== "ends" && !revoked.some((credential) => credential.id === item.id),
     );
-    const text = preview + formatFullAccess("The following would keep full access", remaining);
+    const text =
+      preview + formatFullAccess("The following would keep full access", remaining, zone);
     return cli.report({ id, name, removed: false, revoked, kept, full_access: remaining }, text);
   }
 

@@ -26,11 +26,12 @@ async function auditLog(cli: Cli, filters: Filters): Promise<void> {
   const events = await cli.api.get(path, v.array(auditEventSchema));
   if (cli.json) return cli.printJson(events);
 
+  const zone = await cli.zone();
   const sentences = await describeEvents(cli, events);
   const lines = events.flatMap(({ time, kind, node_name }, index) => {
     // The sentence about a command-line user already names the Pi.
     const via = kind === "root" ? "" : ` (via ${node_name})`;
-    return sentences[index] ? `${localTime(time)}  ${sentences[index]}${via}\n` : [];
+    return sentences[index] ? `${localTime(time, zone)}  ${sentences[index]}${via}\n` : [];
   });
   cli.stdout(lines.reverse().join("") || explainEmpty(filters, "The audit log is empty.\n"));
 }

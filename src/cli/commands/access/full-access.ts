@@ -11,7 +11,7 @@ import * as v from "valibot";
 import { ExitError } from "#base/exit";
 import { type FullAccessDocument, fullAccessSchema } from "#trust/members/schemas";
 import type { Cli } from "../../cli.ts";
-import { describeCreator, localTime, section } from "../../format.ts";
+import { describeCreator, localTime, section, type Zone } from "../../format.ts";
 
 type Item = FullAccessDocument;
 
@@ -36,27 +36,28 @@ export function fetchFullAccess(cli: Cli, removal: Removal = {}) {
  * session or remove the Pi that answers. In that case, the list is from just before the change.
  */
 export async function reviewAfter(cli: Cli, removal: Removal, change: () => Promise<unknown>) {
+  const zone = await cli.zone();
   const before = await fetchFullAccess(cli, removal);
   await change();
 
   try {
     const items = await fetchFullAccess(cli, removal);
-    return { items, text: formatFullAccess("The following still have full access", items) };
+    return { items, text: formatFullAccess("The following still have full access", items, zone) };
   } catch (error) {
     if (!(error instanceof ExitError)) throw error;
 
     const items = before.filter(({ on_removal }) => on_removal !== "ends");
     return {
       items,
-      text: formatFullAccess("Just before this change, the following had full access", items),
+      text: formatFullAccess("Just before this change, the following had full access", items, zone),
     };
   }
 }
 
 /** Formats the items under a title. `title` is a sentence without its full stop. */
-export function formatFullAccess(title: string, items: readonly Item[]): string {
+export function formatFullAccess(title: string, items: readonly Item[], zone: Zone): string {
   const lines = items.flatMap((item) => [
-    `${needsReview(item) ? "!" : "-"} ${describeItem(item)}`,
+    `${needsReview(item) ? "!" : "-"} ${describeItem(item, zone)}`,
     `    watercooler ${KINDS[item.kind].command} ${item.id}`,
   ]);
   const notes = [
@@ -70,17 +71,17 @@ export function formatFullAccess(title: string, items: readonly Item[]): string 
   return `${section(`${title} (newest first):`, lines)}\n${notes.filter(Boolean).join("\n")}\n`;
 }
 
-export function describeItem(item: Item): string {
+export function describeItem(item: Item, zone: Zone): string {
   const { kind, id, name, role = "admin", created_at, created_by, password_set_by } = item;
   const origin = kind === "pi" ? "joined with a code from" : "created by";
   const facts = [
     `${KINDS[kind].label} ${name === null ? id : `"${name}"`}`,
     role !== "admin" && `limited to the role "${role}"`,
-    created_at && `since ${localTime(created_at)}`,
+    created_at && `since ${localTime(created_at, zone)}`,
     item.address && `from ${item.address}`,
     created_by && `${origin} ${describeGrantor(created_by)} via ${item.created_on_name}`,
     password_set_by && `password issued by ${describeGrantor(password_set_by)}`,
-    item.expires_at && `expires ${localTime(item.expires_at)}`,
+    item.expires_at && `expires ${localTime(item.expires_at, zone)}`,
     item.is_offline && "offline",
     item.is_in_use && "used by this command",
   ];

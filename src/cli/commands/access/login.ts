@@ -4,7 +4,7 @@ import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { EXIT, ExitError } from "#base/exit";
 import { newSessionSchema } from "#office/access/schemas";
-import type { Cli } from "../../cli.ts";
+import { type Cli, cliOf } from "../../cli.ts";
 import { ApiError, NodeClient } from "../../client.ts";
 import {
   loginFile,
@@ -57,8 +57,9 @@ async function login(cli: Cli, name: string | undefined, options: LoginOptions):
   rmSync(path, { force: true });
   writeFileSync(path, `${JSON.stringify(saved)}\n`, { mode: 0o600 });
 
+  const zone = await cliOf(cli, { node, token }).zone();
   const who = you.kind === "token" ? `with the API token "${you.name}"` : `as ${you.name}`;
-  const until = you.expires_at === null ? "" : ` until ${localTime(you.expires_at)}`;
+  const until = you.expires_at === null ? "" : ` until ${localTime(you.expires_at, zone)}`;
   cli.report(
     { node, name: you.name, role: you.role, expires_at: you.expires_at },
     `Signed in to ${node} ${who}${until}. To sign out, run "watercooler logout".\n`,

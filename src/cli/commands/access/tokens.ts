@@ -7,7 +7,7 @@ import { newTokenSchema, type TokenDocument, tokenSchema } from "#office/access/
 import { selfSchema } from "#office/status/schemas";
 import { lastingUrl } from "#office/status/shared/lasting-url";
 import type { Cli } from "../../cli.ts";
-import { describeCreator, localTime } from "../../format.ts";
+import { describeCreator, localTime, type Zone } from "../../format.ts";
 import { apiAction, apiCommand, type CommandFile, expiryAfter } from "../../options.ts";
 import { qr } from "../../qr.ts";
 import { resolveTypedRoom, roomNames } from "../../room-names.ts";
@@ -49,6 +49,7 @@ const fetchTokens = (cli: Cli) => cli.api.get("/v1/tokens", v.array(tokenSchema)
 
 async function list(cli: Cli): Promise<void> {
   const tokens = await fetchTokens(cli);
+  const zone = await cli.zone();
   const titleOf = await roomNames(cli);
   const limitOf = ({ room, floor, building }: TokenDocument) =>
     [room && titleOf(room), floor && `floor ${floor}`, building].filter(Boolean).join(", ");
@@ -57,7 +58,7 @@ async function list(cli: Cli): Promise<void> {
     { title: "NAME", cell: ({ name }) => name },
     { title: "ROLE", cell: ({ role }) => role },
     { title: "LIMITED TO", cell: limitOf },
-    { title: "EXPIRES", cell: expiryCell },
+    { title: "EXPIRES", cell: (token) => expiryCell(token, zone) },
     {
       title: "CREATED BY",
       cell: ({ created_by }) => describeCreator(created_by.name),
@@ -69,9 +70,9 @@ async function list(cli: Cli): Promise<void> {
   cli.report(tokens, tokens.length > 0 ? table : none);
 }
 
-function expiryCell({ expires_at, is_expired }: TokenDocument): Cell {
+function expiryCell({ expires_at, is_expired }: TokenDocument, zone: Zone): Cell {
   if (is_expired) return { text: "expired", tone: "bad" };
-  return expires_at === null ? "never" : localTime(expires_at);
+  return expires_at === null ? "never" : localTime(expires_at, zone);
 }
 
 interface CreateOptions {
@@ -96,7 +97,8 @@ async function create(cli: Cli, name: string, options: CreateOptions): Promise<v
   const isForDashboard = role === "view" || role === "use";
   // `lastingUrl` prefers the office's shared address, which still works if this Pi goes offline.
   const link = `${lastingUrl(cli.api.base, pi)}/#token=${created.token}`;
-  const expiry = expires_at === null ? "never expires" : `expires on ${localTime(expires_at)}`;
+  const expiry =
+    expires_at === null ? "never expires" : `expires on ${localTime(expires_at, pi.time_zone)}`;
   const paragraphs = [
     `Created the API token "${name}" with the role ${role}. It ${expiry}.\n` +
       "Copy it now, because it won't be shown again. Treat it like a password.",

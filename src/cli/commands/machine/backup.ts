@@ -115,9 +115,10 @@ async function restore(cli: Cli, file: string, options: RestoreArguments): Promi
   const ifDataExists = options.force ? "move aside" : "refuse";
   const restored = await cli.restore(resolve(cli.cwd, file), config.dataDir, ifDataExists);
 
+  // The Pi is stopped, so it can't be asked for the office's time zone.
   const { name, made_at: madeAt, before } = restored;
   const lines = [
-    `Restored ${name} to ${restored.data} from the backup made on ${localTime(madeAt)}.`,
+    `Restored ${name} to ${restored.data} from the backup made on ${localTime(madeAt, undefined)}.`,
   ];
   if (before !== null) lines.push(`The previous data has been moved to ${before}.`);
   lines.push(

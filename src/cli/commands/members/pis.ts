@@ -126,11 +126,12 @@ async function rename(cli: Cli, wanted: string, name: string): Promise<void> {
 
 async function listCodes(cli: Cli): Promise<void> {
   const codes = await fetchJoinCodes(cli);
+  const zone = await cli.zone();
   const table = cli.table(codes, [
     { title: "ID", cell: ({ id }) => id },
     { title: "USED", cell: ({ used, uses }) => `${used} of ${uses}` },
     { title: "STATE", cell: ({ state }) => state.replace("-", " ") },
-    { title: "EXPIRES", cell: ({ expires_at }) => localTime(expires_at) },
+    { title: "EXPIRES", cell: ({ expires_at }) => localTime(expires_at, zone) },
     { title: "CREATED BY", cell: ({ created_by }) => describeCreator(created_by.name) },
   ]);
   cli.report(
@@ -152,6 +153,7 @@ const NO_PACKAGE =
 
 async function add(cli: Cli, { uses, expires }: AddOptions): Promise<void> {
   const expires_at = await expiryAfter(cli, expires);
+  const zone = await cli.zone();
   const installer = await cli.api.get("/v1/installer", installerSchema);
   const created = await cli.api.post("/v1/join-codes", { uses, expires_at }, newJoinCodeSchema);
 
@@ -160,7 +162,8 @@ async function add(cli: Cli, { uses, expires }: AddOptions): Promise<void> {
   // The shell command that installs Watercooler on the new Pi, and makes it join.
   const line = releaseLine(installer, code) ?? packageLine(installer, code) ?? null;
   const pis = uses === 1 ? "one Pi" : `${uses} Pis`;
-  const validity = `Created a join code for ${pis}, valid until ${localTime(created.expires_at)}.`;
+  const until = localTime(created.expires_at, zone);
+  const validity = `Created a join code for ${pis}, valid until ${until}.`;
 
   // If neither this command nor the responding node comes from the Debian package, assume that the
   // user is trying out Watercooler on their own computer.

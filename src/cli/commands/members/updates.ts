@@ -14,7 +14,7 @@ import {
 } from "#office/updates/schemas";
 import { rolloutVersion } from "#office/updates/shared/rollout-version";
 import type { Cli } from "../../cli.ts";
-import { localTime } from "../../format.ts";
+import { localTime, type Zone } from "../../format.ts";
 import { apiAction, type DefineCommand } from "../../options.ts";
 
 const ROLLOUT = "/v1/updates/rollout";
@@ -59,7 +59,7 @@ async function showVersions(cli: Cli): Promise<void> {
     { title: "STATE", cell: ({ state }) => state.replace("-", " ") },
     { title: "RESTART", cell: restartText },
   ]);
-  const lines = [...summary(updates), ...updates.nodes.flatMap(failureLines)];
+  const lines = [...summary(updates, await cli.zone()), ...updates.nodes.flatMap(failureLines)];
   cli.report(updates, `${table}\n${lines.map((line) => `${visibleText(line)}\n`).join("")}`);
 }
 
@@ -68,7 +68,10 @@ function restartText({ is_restarting, needs_restart }: PiUpdateDocument): string
   return needs_restart ? "needed" : "-";
 }
 
-function summary({ state, version, available, automatic_from }: UpdatesDocument): string[] {
+function summary(
+  { state, version, available, automatic_from }: UpdatesDocument,
+  zone: Zone,
+): string[] {
   const lines = {
     idle: ["No update is in progress."],
     running: [`Updating to ${version}.`],
@@ -86,7 +89,7 @@ function summary({ state, version, available, automatic_from }: UpdatesDocument)
   if (automatic_from !== null) {
     lines.push(
       "The update will start automatically on the morning of a working day after " +
-        `${localTime(automatic_from)}.`,
+        `${localTime(automatic_from, zone)}.`,
     );
   }
   return lines;

@@ -17,7 +17,7 @@ import { roomSchema } from "#office/rooms/schemas";
 import { besidesOverride } from "#office/thermostats/shared/next-change";
 import type { Cli } from "../../cli.ts";
 import { addPlaceFilters, applyFilters, explainEmpty, type Filters } from "../../filters.ts";
-import { forShell, localTime, nextChangeLine, quantity, whyText } from "../../format.ts";
+import { forShell, localTime, nextChangeLine, quantity, whyText, type Zone } from "../../format.ts";
 import { apiAction, apiCommand, type CommandFile } from "../../options.ts";
 import { resolveTypedRoom, roomNames } from "../../room-names.ts";
 import type { Cell } from "../../table.ts";
@@ -85,12 +85,13 @@ async function listActuators(cli: Cli, filters: Filters): Promise<void> {
 
   const degrees = await cli.degrees();
   const titleOf = await roomNames(cli);
+  const zone = await cli.zone();
   const text = cli.table(documents, [
     { title: "ROOM", cell: (actuator) => titleOf(actuator.room) },
     { title: "ACTUATOR", cell: (actuator) => actuator.name },
     { title: "KIND", cell: (actuator) => actuator.kind, dropRank: 2 },
     { title: "STATE", cell: (actuator) => stateCell(actuator, degrees) },
-    { title: "MODE", cell: modeText },
+    { title: "MODE", cell: (actuator) => modeText(actuator, zone) },
     {
       title: "WHY",
       cell: (actuator) => whyText(actuator, actuator.desired ?? "off", degrees),
@@ -118,7 +119,7 @@ export async function switchActuator(
   const switched = cli.api.checked(path, answer, actuatorSchema);
   if (cli.json) return cli.printJson(switched);
   const title = (await roomNames(cli))(switched.room);
-  cli.stdout(describeActuator(switched, await cli.degrees(), title));
+  cli.stdout(describeActuator(switched, await cli.degrees(), await cli.zone(), title));
 }
 
 /**
@@ -154,12 +155,13 @@ async function showActuators(cli: Cli, text: string, actuator: string | undefine
   const followed = actuators.some(followsThermostat) ? thermostat : undefined;
   const degrees = await cli.degrees();
   const titleOf = await roomNames(cli);
+  const zone = await cli.zone();
   // `besidesOverride` leaves out the end of a manual override, which the description already gives.
   const parts = actuators.map(
     (device) =>
-      describeActuator(device, degrees, titleOf(device.room)) +
+      describeActuator(device, degrees, zone, titleOf(device.room)) +
       nextChangeLine(besidesOverride(device.next), degrees, device.kind) +
-      switchEventTable(cli, device.events, degrees),
+      switchEventTable(cli, device.events, degrees, zone),
   );
   if (followed) parts.unshift(thermostatText(followed, degrees, titleOf(room)));
 
@@ -174,13 +176,14 @@ function switchEventTable(
   cli: Cli,
   events: readonly SwitchEventDocument[],
   degrees: Degrees,
+  zone: Zone,
 ): string {
   if (events.length === 0) return "";
 
   // The Pi verifies each event by repeating its decision with the recorded inputs.
   const invalid: Cell = { text: "doesn't match the recorded rule and readings", tone: "bad" };
   const text = cli.table(events, [
-    { title: "TIME", cell: (event) => localTime(event.at) },
+    { title: "TIME", cell: (event) => localTime(event.at, zone) },
     { title: "STATE", cell: (event) => event.state },
     { title: "WHY", cell: (event) => whyText(event, event.state, degrees) },
     { title: "NOTE", cell: (event) => (event.valid ? "" : invalid) },
@@ -189,11 +192,16 @@ function switchEventTable(
 }
 
 /** Returns a text such as "heater in lab: on. It is 19.4 °C, and the target is 21 °C." */
-function describeActuator(document: ActuatorDocument, degrees: Degrees, title: string): string {
+function describeActuator(
+  document: ActuatorDocument,
+  degrees: Degrees,
+  zone: Zone,
+  title: string,
+): string {
   const { name, desired, problem, until } = document;
   const why = whyText(document, desired ?? "off", degrees);
   const t = textsIn("en", "actuator-reasons");
-  const end = until === undefined ? "" : ` ${t("until", { until: localTime(until) })}`;
+  const end = until === undefined ? "" : ` ${t("until", { until: localTime(until, zone) })}`;
   const lines = [`${name} in ${title}: ${stateText(document, degrees)}. ${why}${end}`];
   if (problem !== undefined) lines.push(`Problem: ${problem}`);
   return `${lines.join("\n")}\n`;
@@ -226,8 +234,8 @@ function stateCell(actuator: ActuatorDocument, degrees: Degrees): Cell {
 }
 
 /** Returns "automatic", or a text such as "manual override by Ana, until 2026-12-21 15:30". */
-function modeText({ mode, who, until }: ActuatorDocument): string {
+function modeText({ mode, who, until }: ActuatorDocument, zone: Zone): string {
   if (mode === "automatic") return "automatic";
-  const end = until === undefined ? "" : `, until ${localTime(until)}`;
+  const end = until === undefined ? "" : `, until ${localTime(until, zone)}`;
   return `manual override ${who ? `by ${who}` : "at the device"}${end}`;
 }

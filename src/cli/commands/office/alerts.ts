@@ -88,10 +88,11 @@ async function listAlerts(cli: Cli, filters: Filters): Promise<void> {
   if (cli.json) return cli.printJson(await cli.api.raw(path));
 
   const alerts = await cli.api.get(path, v.array(alertSchema));
+  const zone = await cli.zone();
   const entries = await describeAlerts(cli, alerts, (alert) => {
-    const since = `since ${localTime(alert.started_at)}`;
+    const since = `since ${localTime(alert.started_at, zone)}`;
     if (alert.silenced_until === null) return since;
-    return `${since}, silenced until ${localTime(alert.silenced_until)}`;
+    return `${since}, silenced until ${localTime(alert.silenced_until, zone)}`;
   });
   await printEntries(cli, entries, explainEmpty(filters, "There are no alerts.\n"));
 }
@@ -103,10 +104,12 @@ async function listHistory(
   const resolved = await fetchHistory(cli, filters);
   if (cli.json) return cli.printJson(resolved.slice(0, limit));
 
+  const zone = await cli.zone();
   const shown = resolved.slice(0, limit ?? HISTORY_LENGTH.usual);
   const entries = await describeAlerts(cli, shown, ({ started_at, resolved_at }) => {
     const lastedS = (Date.parse(resolved_at) - Date.parse(started_at)) / SECOND_MS;
-    return `from ${localTime(started_at)} to ${localTime(resolved_at)} (${duration(lastedS)})`;
+    const period = `from ${localTime(started_at, zone)} to ${localTime(resolved_at, zone)}`;
+    return `${period} (${duration(lastedS)})`;
   });
   if (shown.length < resolved.length) {
     entries.push(`To list all ${resolved.length} past alerts, use --limit ${resolved.length}.\n`);
@@ -146,7 +149,8 @@ async function silence(cli: Cli, part: string, options: SilenceOptions): Promise
   const answer = await cli.api.send("PUT", path, { for: options.for, note: options.note });
 
   const { title, until } = cli.api.checked(path, answer, silenceSchema);
-  cli.report(answer, `Silenced "${title}" until ${localTime(until)}.\n`);
+  const zone = await cli.zone();
+  cli.report(answer, `Silenced "${title}" until ${localTime(until, zone)}.\n`);
 }
 
 /**
@@ -186,9 +190,10 @@ async function unsilence(cli: Cli, part: string): Promise<void> {
 
 async function listSilences(cli: Cli): Promise<void> {
   const silences = await fetchSilences(cli);
+  const zone = await cli.zone();
   const entries = silences.map(({ alert, title, until, by, note }) =>
     section(title, [
-      `Silenced until ${localTime(until)}${by === null ? "" : ` by ${by}`}`,
+      `Silenced until ${localTime(until, zone)}${by === null ? "" : ` by ${by}`}`,
       ...(note === null ? [] : [`Note: ${note}`]),
       `ID: ${alert}`,
     ]),

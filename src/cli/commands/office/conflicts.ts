@@ -8,7 +8,7 @@ import { conflictTitle } from "#office/conflicts/shared/title";
 import { conflictValue } from "#office/conflicts/shared/value";
 import type { NodeDocument } from "#office/nodes/schemas";
 import type { Cli } from "../../cli.ts";
-import { localTime, terminalFormats } from "../../format.ts";
+import { localTime, terminalFormats, type Zone } from "../../format.ts";
 import { apiAction, type DefineCommand } from "../../options.ts";
 import { fetchPis } from "../devices/lookup.ts";
 
@@ -28,7 +28,8 @@ export const addConflictCommands: DefineCommand = (settings, run) => {
 async function list(cli: Cli): Promise<void> {
   const conflicts = await cli.api.get(PATH, v.array(conflictSchema));
   const [degrees, pis] = await Promise.all([cli.degrees(), fetchPis(cli)]);
-  const entries = conflicts.map((conflict) => describe(conflict, degrees, pis));
+  const zone = await cli.zone();
+  const entries = conflicts.map((conflict) => describe(conflict, degrees, zone, pis));
   cli.report(conflicts, entries.join("\n") || "There are no conflicts.\n");
 }
 
@@ -45,6 +46,7 @@ async function dismiss(cli: Cli, id: string): Promise<void> {
 function describe(
   conflict: ConflictDocument,
   degrees: Degrees,
+  zone: Zone,
   pis: readonly NodeDocument[],
 ): string {
   const { id, kept, lost } = conflict;
@@ -56,8 +58,8 @@ function describe(
 
   const lines = [
     conflictTitle(conflict, terminalFormats("LC_NUMERIC"), degrees),
-    `  In effect:   ${current}, by ${kept.by} at ${localTime(kept.at)}`,
-    `  Not applied: ${show("lost")}, by ${lost.by} at ${localTime(lost.at)}`,
+    `  In effect:   ${current}, by ${kept.by} at ${localTime(kept.at, zone)}`,
+    `  Not applied: ${show("lost")}, by ${lost.by} at ${localTime(lost.at, zone)}`,
     `  To keep it as it is, run: watercooler settings conflicts dismiss ${id}`,
   ];
   if (conflict.can_restore) {

@@ -281,6 +281,7 @@ async function listImports(cli: Cli, filters: Filters): Promise<void> {
   const path = await applyFilters(cli, "/v1/imports", filters);
   if (cli.json) return cli.printJson(await cli.api.raw(path));
 
+  const zone = await cli.zone();
   const imports = await cli.api.get(path, v.array(historyImportSchema));
   if (imports.length === 0) {
     return cli.stdout(
@@ -301,9 +302,9 @@ async function listImports(cli: Cli, filters: Filters): Promise<void> {
         cell: ({ source, name }) => (source === "file" ? name : t("late", { name })),
       },
       { title: "READINGS", cell: ({ readings }) => String(readings) },
-      { title: "FROM", cell: ({ from }) => localTime(from), dropRank: 1 },
-      { title: "TO", cell: ({ to }) => localTime(to), dropRank: 2 },
-      { title: "IMPORTED", cell: ({ created_at }) => localTime(created_at), dropRank: 3 },
+      { title: "FROM", cell: ({ from }) => localTime(from, zone), dropRank: 1 },
+      { title: "TO", cell: ({ to }) => localTime(to, zone), dropRank: 2 },
+      { title: "IMPORTED", cell: ({ created_at }) => localTime(created_at, zone), dropRank: 3 },
     ]),
   );
 }

@@ -20,7 +20,7 @@ import {
   type Filters,
   fromOption,
 } from "../../filters.ts";
-import { kindText, localClock, localDate, localTime, quantity } from "../../format.ts";
+import { kindText, localClock, localDate, localTime, quantity, type Zone } from "../../format.ts";
 import { warnIfIncomplete } from "../../incomplete.ts";
 import { apiCommand, type CommandFile, parseSeconds } from "../../options.ts";
 import { resolveTypedRoom, roomNames } from "../../room-names.ts";
@@ -102,14 +102,15 @@ async function history(
 
   const nameOf = await (options.device ? deviceNames(cli) : roomNames(cli));
   const name = nameOf((options.device ? document.device : document.room) ?? room);
-  cli.stdout(chart(name, document, await cli.degrees(), cli));
+  cli.stdout(chart(name, document, await cli.degrees(), await cli.zone(), cli));
 }
 
 async function printRooms(document: OfficeHistoryDocument, cli: Cli): Promise<void> {
   const { kind, unit, from, to, rooms } = document;
   await warnIfIncomplete(cli, document);
 
-  const span = `from ${localTime(from)} to ${localTime(to)}`;
+  const zone = await cli.zone();
+  const span = `from ${localTime(from, zone)} to ${localTime(to, zone)}`;
   if (rooms.length === 0) return cli.stdout(`No room has ${kindText(kind)} readings ${span}.\n`);
 
   const degrees = await cli.degrees();
@@ -130,12 +131,18 @@ function buildQuery(kind: string, { step }: HistoryOptions): URLSearchParams {
   return query;
 }
 
-function chart(name: string, document: HistoryDocument, degrees: Degrees, cli: Cli): string {
+function chart(
+  name: string,
+  document: HistoryDocument,
+  degrees: Degrees,
+  zone: Zone,
+  cli: Cli,
+): string {
   const { kind, unit, from, to, points } = document;
   const title = `${name}, ${kindText(kind)}`;
   const latest = points.at(-1);
   if (latest === undefined) {
-    const period = `from ${localTime(from)} to ${localTime(to)}`;
+    const period = `from ${localTime(from, zone)} to ${localTime(to, zone)}`;
     return `${name} has no ${kindText(kind)} readings ${period}.\n`;
   }
 
@@ -152,7 +159,7 @@ function chart(name: string, document: HistoryDocument, degrees: Degrees, cli: C
   const highest = text(Math.max(...values));
   const [, latestMean] = latest;
   const heading = `${title}: ${text(latestMean)} (min ${lowest}, max ${highest})`;
-  return `${[heading, ...lines, drawTimeAxis(document, margin, columns)].join("\n")}\n`;
+  return `${[heading, ...lines, drawTimeAxis(document, margin, columns, zone)].join("\n")}\n`;
 }
 
 /** Formats a value. A yes-or-no reading is shown as the percentage of time that it was "yes". */
@@ -174,11 +181,16 @@ function toSeries({ from, to, step_s, points }: HistoryDocument): TerminalSeries
   return steps;
 }
 
-/** Returns the line below the chart, with the start and end times in the local time zone. */
-function drawTimeAxis({ from, to }: HistoryDocument, margin: number, columns: number): string {
+/** Returns the line below the chart, with the start and end times in the office's time zone. */
+function drawTimeAxis(
+  { from, to }: HistoryDocument,
+  margin: number,
+  columns: number,
+  zone: Zone,
+): string {
   const durationMs = Date.parse(to) - Date.parse(from);
-  const start = axisLabel(new Date(from), durationMs);
-  const end = axisLabel(new Date(to), durationMs);
+  const start = axisLabel(new Date(from), durationMs, zone);
+  const end = axisLabel(new Date(to), durationMs, zone);
   const space = columns - start.length - end.length;
   return " ".repeat(margin) + (space > 0 ? `${start}${" ".repeat(space)}${end}` : start);
 }
@@ -186,8 +198,8 @@ function drawTimeAxis({ from, to }: HistoryDocument, margin: number, columns: nu
 /** The year at either end of a date, with its separator. */
 const YEAR = /^\d{4}\D+|\D\d{4}\D*$/;
 
-function axisLabel(at: Date, durationMs: number): string {
-  if (durationMs <= DAY_MS) return localClock(at);
-  const date = localDate(at);
-  return durationMs > 7 * DAY_MS ? date : `${date.replace(YEAR, "")} ${localClock(at)}`;
+function axisLabel(at: Date, durationMs: number, zone: Zone): string {
+  if (durationMs <= DAY_MS) return localClock(at, zone);
+  const date = localDate(at, zone);
+  return durationMs > 7 * DAY_MS ? date : `${date.replace(YEAR, "")} ${localClock(at, zone)}`;
 }

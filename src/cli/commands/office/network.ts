@@ -15,7 +15,7 @@ import {
 } from "#office/network/schemas";
 import { awaitsScan } from "#office/network/shared/first-scan";
 import type { Cli } from "../../cli.ts";
-import { forShell, localTime } from "../../format.ts";
+import { forShell, localTime, type Zone } from "../../format.ts";
 import { apiAction, apiCommand, type CommandFile } from "../../options.ts";
 import type { Cell } from "../../table.ts";
 import { addReporterCommands } from "./reporters.ts";
@@ -62,7 +62,7 @@ async function showHost(cli: Cli, wanted: string): Promise<void> {
   const found = await lookUp(cli, wanted);
   if (found.length === 0) throw await notFound(cli, wanted);
 
-  cli.report(found, hostsText(cli, found));
+  cli.report(found, await hostsText(cli, found));
 }
 
 /** Prints all hosts, and which subnets are covered. */
@@ -71,7 +71,9 @@ async function listHosts(cli: Cli): Promise<void> {
 
   const hosts = await cli.api.get("/v1/network", hostsSchema);
   const list =
-    hosts.length === 0 ? "No hosts have been found yet.\n" : hostsText(cli, newestFirst(hosts));
+    hosts.length === 0
+      ? "No hosts have been found yet.\n"
+      : await hostsText(cli, newestFirst(hosts));
   cli.stdout(`${list}\n${await coverageText(cli)}`);
 }
 
@@ -105,15 +107,16 @@ async function notFound(cli: Cli, text: string): Promise<ExitError> {
 /**
  * Formats hosts as a table. A narrow terminal omits the column with the highest `dropRank` first.
  */
-function hostsText(cli: Cli, hosts: readonly HostDocument[]): string {
+async function hostsText(cli: Cli, hosts: readonly HostDocument[]): Promise<string> {
+  const zone = await cli.zone();
   return cli.table(hosts, [
     { title: "MAC", cell: (host) => host.mac },
     { title: "IP", cell: (host) => addressesOf(host, hosts.length) },
     { title: "NAME", cell: nameOf },
     { title: "PERSON", cell: (host) => host.person ?? "" },
     { title: "VENDOR", cell: makerOf, dropRank: 2 },
-    { title: "FIRST SEEN", cell: firstSeen, dropRank: 3 },
-    { title: "LAST SEEN", cell: lastSeen },
+    { title: "FIRST SEEN", cell: (host) => firstSeen(host, zone), dropRank: 3 },
+    { title: "LAST SEEN", cell: (host) => lastSeen(host, zone) },
     { title: "NOTE", cell: notes, dropRank: 1 },
   ]);
 }
@@ -137,17 +140,17 @@ function makerOf({ maker, private_address }: HostDocument): string {
   return private_address ? "private address" : (maker ?? "");
 }
 
-function lastSeen({ state, last_seen }: HostDocument): Cell {
+function lastSeen({ state, last_seen }: HostDocument, zone: Zone): Cell {
   if (state === "here") return { text: "now", tone: "good" };
 
   if (last_seen === null) return state;
 
-  const last = localTime(last_seen);
+  const last = localTime(last_seen, zone);
   return state === "gone" ? last : `unknown, last seen ${last}`;
 }
 
-function firstSeen({ first_seen }: HostDocument): string {
-  return first_seen ? localTime(first_seen) : "";
+function firstSeen({ first_seen }: HostDocument, zone: Zone): string {
+  return first_seen ? localTime(first_seen, zone) : "";
 }
 
 function notes(host: HostDocument): string {

@@ -8,7 +8,7 @@ import { personKey } from "#office/network/shared/person-name";
 import { type PersonDocument, personSchema } from "#office/people/schemas";
 import type { Cli } from "../../cli.ts";
 import { addPlaceFilters, applyFilters, explainEmpty, type Filters } from "../../filters.ts";
-import { forShell, localTime } from "../../format.ts";
+import { forShell, localTime, type Zone } from "../../format.ts";
 import { apiAction, apiCommand, type CommandFile } from "../../options.ts";
 import { roomNames } from "../../room-names.ts";
 import type { Cell } from "../../table.ts";
@@ -65,13 +65,14 @@ async function listPeople(cli: Cli, filters: Filters): Promise<void> {
     title: "BUILDING",
     cell: (person: PersonDocument) => person.building ?? "",
   };
+  const zone = await cli.zone();
   const titleOf = await roomNames(cli);
   // In a narrow terminal, the columns with the highest `dropRank` are left out first.
   const text = cli.table(sorted, [
     { title: "PERSON", cell: (person) => person.person },
     { title: "STATE", cell: stateOf },
     ...(people.some((person) => person.building) ? [buildingColumn] : []),
-    { title: "SINCE", cell: since },
+    { title: "SINCE", cell: (person) => since(person, zone) },
     { title: "ROOM", cell: (person) => (person.room ? titleOf(person.room) : ""), dropRank: 3 },
     { title: "MAC", cell: (person) => latestDevice(person)?.mac ?? "-", dropRank: 1 },
     { title: "NOTE", cell: notes },
@@ -84,9 +85,9 @@ function stateOf(person: PersonDocument): Cell {
   return person.in ? { text: "in", tone: "good" } : "away";
 }
 
-function since(person: PersonDocument): string {
+function since(person: PersonDocument, zone: Zone): string {
   if (person.since === null) return "-";
-  return `${person.in === null ? "last seen " : ""}${localTime(person.since)}`;
+  return `${person.in === null ? "last seen " : ""}${localTime(person.since, zone)}`;
 }
 
 /** Returns the person's most recently seen phone or laptop, preferring one that is here now. */

@@ -138,11 +138,12 @@ const STATES = {
 
 async function list(cli: Cli): Promise<void> {
   const reporters = await cli.api.get("/v1/reporters", v.array(reporterSchema));
+  const zone = await cli.zone();
   const table = cli.table(reporters, [
     { title: "NAME", cell: ({ name }) => name },
     { title: "STATE", cell: ({ state }) => STATES[state] ?? state },
     { title: "HOSTS", cell: ({ hosts }) => String(hosts) },
-    { title: "LAST REPORT", cell: ({ last_report }) => localTime(last_report) },
+    { title: "LAST REPORT", cell: ({ last_report }) => localTime(last_report, zone) },
   ]);
 
   const none =

@@ -20,7 +20,7 @@ import { sensorName } from "#office/rooms/shared/sensor-name";
 import { drawBars } from "../../chart.ts";
 import type { Cli } from "../../cli.ts";
 import { unreachable } from "../../client.ts";
-import { formatReading, kindText, localSeconds, roomTitle } from "../../format.ts";
+import { formatReading, kindText, localSeconds, roomTitle, type Zone } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
 import { resolveTypedRoom } from "../../room-names.ts";
 import { whyUnknown } from "./unknown-reason.ts";
@@ -57,10 +57,11 @@ async function watch(cli: Cli, options: { readonly room?: string }): Promise<voi
   await cli.api.raw("/v1/nodes/self/status");
 
   const degrees = await cli.degrees();
+  const zone = await cli.zone();
   const typed = options.room && (await resolveTypedRoom(cli, options.room));
   const path = `/v1/rooms/${encodeURIComponent(typed ?? "")}`;
   const onlyRoom = typed && (await cli.api.get(path, roomSchema)).room;
-  const print = cli.json ? jsonPrinter(cli, onlyRoom) : textPrinter(cli, onlyRoom, degrees);
+  const print = cli.json ? jsonPrinter(cli, onlyRoom) : textPrinter(cli, onlyRoom, degrees, zone);
 
   let pauseMs = RETRY_MS_FIRST;
   while (!cli.signal.aborted) {
@@ -150,7 +151,12 @@ type PrintChange = (key: string, state: string, line: string) => void;
  * Returns a function that prints a line for each change. It remembers what it has printed, so that
  * the snapshot after a reconnection doesn't repeat everything.
  */
-function textPrinter(cli: Cli, room: string | undefined, degrees: Degrees): (text: string) => void {
+function textPrinter(
+  cli: Cli,
+  room: string | undefined,
+  degrees: Degrees,
+  zone: Zone,
+): (text: string) => void {
   // Holds the last state of each reading, Pi, host and person. It also holds display names, under
   // keys that start with "room " or "name ".
   const states = new Map<string, string>();
@@ -166,7 +172,7 @@ function textPrinter(cli: Cli, room: string | undefined, degrees: Degrees): (tex
     const parsed = v.safeParse(liveMessage, visibleDocument(parseJson(text)));
     if (!parsed.success) return;
 
-    printRooms(parsed.output, room, print, { trend, degrees });
+    printRooms(parsed.output, room, print, { trend, degrees, zone });
     // The first message is a snapshot. Its readings were printed above, but its Pis, hosts and
     // people are only remembered, so that we can print their later changes.
     if (isFirst)
@@ -189,13 +195,17 @@ const liveMessage = v.object({
 type LiveMessage = v.InferOutput<typeof liveMessage>;
 
 /** The padding that aligns lines without a timestamp with those that have one. */
-const NO_TIME = " ".repeat(localSeconds(new Date(0)).length);
+const NO_TIME = " ".repeat(localSeconds(new Date(0), "UTC").length);
 
 function printRooms(
   { rooms = [] }: LiveMessage,
   onlyRoom: string | undefined,
   print: PrintChange,
-  { trend, degrees }: { readonly trend: Trend; readonly degrees: Degrees },
+  {
+    trend,
+    degrees,
+    zone,
+  }: { readonly trend: Trend; readonly degrees: Degrees; readonly zone: Zone },
 ): void {
   for (const { room, name, label = name, readings } of rooms) {
     if (onlyRoom !== undefined && room !== onlyRoom) continue;
@@ -207,7 +217,7 @@ function printRooms(
       ];
       const state = notes.filter((note) => note !== "").join("  ");
       const key = `${room} ${kind}`;
-      const time = localSeconds(new Date(at));
+      const time = localSeconds(new Date(at), zone);
       const source = sensorName(sensor);
       const columns = [
         time,
