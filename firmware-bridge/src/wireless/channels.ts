@@ -3,7 +3,7 @@
 // its name, and ask the user if that is ambiguous.
 
 import { groupBy } from "#base/group-by";
-import { isKind, type Kind } from "#base/readings/kind";
+import { isKind, isRoomKind, isSlowKind, type Kind } from "#base/readings/kind";
 
 /** The `channels` setting, which has the name of the chosen channel for each kind. */
 export type ChosenChannels = Readonly<Partial<Record<Kind, string>>>;
@@ -27,8 +27,8 @@ export interface NamedChannel {
   readonly isUnread?: boolean;
 }
 
-/** The kinds that describe a room's air, light and sound, with the names of their main channel. */
-const AMBIENT: Readonly<Record<string, RegExp>> = {
+/** The endings of a main channel's name. The default is the name of its kind. */
+const MAIN_NAMES: Readonly<Partial<Record<Kind, RegExp>>> = {
   temperature: /temp(?:erature|c)?$/,
   humidity: /hum(?:idity)?$/,
   pressure: /pres(?:sure)?$/,
@@ -45,7 +45,8 @@ const NOT_MEASURED = [
   /[_-](?:min|max)$|^(?:min|max)[_-](?:temp|hum)/,
 ];
 
-export const isAmbient = (kind: string) => Object.hasOwn(AMBIENT, kind);
+/** Whether a kind describes a room's air, light or sound. */
+export const isAmbient = (kind: string) => isRoomKind(kind) && isSlowKind(kind);
 export const isMeasurement = (name: string) => !NOT_MEASURED.some((pattern) => pattern.test(name));
 
 /**
@@ -98,8 +99,9 @@ function findMainChannel<T extends NamedChannel>(
   const measured = siblings.filter(({ name }) => isMeasurement(name));
   if (measured.length === 1) return measured[0];
 
+  const mainName = MAIN_NAMES[kind] ?? new RegExp(`${kind}$`);
   return measured.find(({ name }) => {
-    const prefixLength = AMBIENT[kind]?.exec(name)?.index;
+    const prefixLength = mainName.exec(name)?.index;
     return (
       prefixLength !== undefined &&
       measured.every((other) => other.name.startsWith(name.slice(0, prefixLength)))

@@ -2,7 +2,7 @@
 // ESPHome and MQTT discovery describe their entities with these classes.
 
 import { conversionOf } from "#base/readings/convert-unit";
-import { KIND_NAMES, type Kind } from "#base/readings/kind";
+import { isBooleanKind, KIND_NAMES, KINDS, type Kind } from "#base/readings/kind";
 
 export interface DescribedEntity {
   /** The type of entity. Only "sensor" and "binary_sensor" are mapped. */
@@ -20,30 +20,12 @@ export interface EntityMeaning {
   convert(value: number): number;
 }
 
-/** The classes of the component "sensor" for each kind. Binary sensors and VOC have rules below. */
-const SENSOR_CLASSES: Readonly<Record<Kind, readonly string[]>> = {
-  temperature: ["temperature"],
-  humidity: ["humidity"],
-  pressure: ["pressure", "atmospheric_pressure"],
-  co2: ["carbon_dioxide"],
-  pm25: ["pm25"],
-  sound: ["sound_pressure"],
-  light: ["illuminance"],
-  power: ["power"],
-  energy: ["energy"],
-  voc: [],
-  voltage: [],
-  motion: [],
-  contact: [],
-  leak: [],
-  count: [],
-  relay: [],
-  booked: [],
-  heating: [],
-  cooling: [],
-  failure: [],
-  setpoint: [],
-};
+/** The kinds of the component "sensor". A device's voltage is usually that of its power supply. */
+const SENSOR_KINDS = KIND_NAMES.filter((kind) => !isBooleanKind(kind) && kind !== "voltage");
+const KIND_BY_CLASS = new Map<string | undefined, Kind>([
+  ...SENSOR_KINDS.map((kind) => [KINDS[kind].deviceClass, kind] as const),
+  ["pressure", "pressure"],
+]);
 const MOTION = ["motion", "occupancy", "presence"];
 /** These are on when open, and our contact is 1 when closed. */
 const OPENINGS = ["door", "garage_door", "opening", "window"];
@@ -72,9 +54,7 @@ export function interpretEntity(entity: DescribedEntity): EntityMeaning | undefi
 
   // The VOC index has no class of its own.
   const isVocIndex = ["", "aqi"].includes(deviceClass) && /voc/i.test(name) && !/raw/i.test(name);
-  const kind = isVocIndex
-    ? "voc"
-    : KIND_NAMES.find((candidate) => SENSOR_CLASSES[candidate].includes(deviceClass));
+  const kind = isVocIndex ? "voc" : KIND_BY_CLASS.get(deviceClass);
   if (!kind || entity.isDiagnostic) return undefined;
 
   const convert = conversionOf(kind, unit);

@@ -1,7 +1,7 @@
 // Converts readings from the units that devices and files use into the standard unit of each kind
 // of reading, such as °C for temperatures.
 
-import type { Kind } from "./kind.ts";
+import { isBooleanKind, type Kind, UNITS, type Unit, unitOf } from "./kind.ts";
 
 type Conversion = (value: number) => number;
 
@@ -15,11 +15,11 @@ const times =
 const PRECISION = 1e4;
 
 /**
- * For each kind, maps the name of a unit to its conversion. Names are in lower case, without "°",
- * "deg" or spaces. Undefined means that the kind's values are never converted.
+ * For each of our units, maps the names of units to their conversions. Names are in lower case,
+ * without "°", "deg" or spaces. A unit that isn't listed only accepts its own symbol.
  */
-const CONVERSIONS: Readonly<Record<Kind, Readonly<Record<string, Conversion>> | undefined>> = {
-  temperature: {
+const CONVERSIONS: Readonly<Partial<Record<Unit, Readonly<Record<string, Conversion>>>>> = {
+  degC: {
     c: same,
     cel: same,
     celsius: same,
@@ -29,8 +29,8 @@ const CONVERSIONS: Readonly<Record<Kind, Readonly<Record<string, Conversion>> | 
     k: (value) => value - 273.15,
     kelvin: (value) => value - 273.15,
   },
-  humidity: { "%": same, "%rh": same, rh: same, percent: same },
-  pressure: {
+  percent: { "%": same, "%rh": same, rh: same, percent: same },
+  hPa: {
     hpa: same,
     mbar: same,
     mb: same,
@@ -44,26 +44,16 @@ const CONVERSIONS: Readonly<Record<Kind, Readonly<Record<string, Conversion>> | 
     inhg: times(33.863_89),
     psi: times(68.947_57),
   },
-  co2: { ppm: same, "%": times(1e4), percent: times(1e4) },
+  ppm: { ppm: same, "%": times(1e4), percent: times(1e4) },
   // Normalizing turns the micro sign into this Greek letter, and "³" into "3".
-  pm25: { "\u03bcg/m3": same, "ug/m3": same, "mg/m3": times(1_000) },
+  "ug/m3": { "\u03bcg/m3": same, "ug/m3": same, "mg/m3": times(1_000) },
   // Only the VOC index is supported, because ppb and µg/m³ can't be converted to it.
-  voc: { index: same },
-  sound: { db: same, dba: same, "db(a)": same, dbspl: same },
-  light: { lx: same, lux: same, klx: times(1_000), fc: times(10.763_91) },
-  voltage: { v: same, volt: same, volts: same, mv: times(0.001) },
-  power: { w: same, watt: same, watts: same, kw: times(1_000) },
-  energy: { kwh: same, wh: times(0.001) },
-  motion: undefined,
-  contact: undefined,
-  leak: undefined,
-  count: undefined,
-  relay: undefined,
-  booked: undefined,
-  heating: undefined,
-  cooling: undefined,
-  failure: undefined,
-  setpoint: undefined,
+  "1": { index: same },
+  dB: { db: same, dba: same, "db(a)": same, dbspl: same },
+  lx: { lx: same, lux: same, klx: times(1_000), fc: times(10.763_91) },
+  V: { v: same, volt: same, volts: same, mv: times(0.001) },
+  W: { w: same, watt: same, watts: same, kw: times(1_000) },
+  kWh: { kwh: same, wh: times(0.001) },
 };
 
 /** Converts a value to its kind's standard unit. Returns undefined if `unit` is unknown. */
@@ -76,15 +66,20 @@ export function convertUnit(kind: Kind, value: number, unit: string): number | u
  * many values, because parsing the unit costs far more than the conversion.
  */
 export function conversionOf(kind: Kind, unit: string): Conversion | undefined {
-  const conversions = CONVERSIONS[kind];
-  if (conversions === undefined || unit.trim() === "") return same;
+  if (isBooleanKind(kind) || kind === "count" || unit === "") return same;
 
-  // Some boards write "℃", which is a single character, and many write "*C".
-  const plain = unit.replaceAll("º", "").normalize("NFKC").toLowerCase();
-  const name = plain.replace(/°|deg(?:rees?)?|[\s_*]/g, "");
+  const name = normalizeUnit(unit);
   if (name === "") return same;
 
+  const ownUnit = unitOf(kind);
+  const conversions = CONVERSIONS[ownUnit] ?? { [normalizeUnit(UNITS[ownUnit].symbol)]: same };
   const convert = Object.hasOwn(conversions, name) ? conversions[name] : undefined;
   if (convert === undefined || convert === same) return convert;
   return (value) => Math.round(convert(value) * PRECISION) / PRECISION;
+}
+
+function normalizeUnit(unit: string): string {
+  // Some boards write "℃", which is a single character, and many write "*C".
+  const plain = unit.replaceAll("º", "").normalize("NFKC").toLowerCase();
+  return plain.replace(/°|deg(?:rees?)?|[\s_*]/g, "");
 }

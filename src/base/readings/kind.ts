@@ -63,8 +63,20 @@ interface KindProperties {
   readonly iio?: { readonly channel: string; readonly factor: number };
   /** The channel's name in hwmon, always in thousandths (Documentation/hwmon/sysfs-interface). */
   readonly hwmon?: string;
+  /** The device class in Home Assistant, which ESPHome and MQTT discovery use too. */
+  readonly deviceClass?: string;
 }
 
+const YES_OR_NO = {
+  unit: "boolean",
+  min: 0,
+  max: 1,
+  decimals: 0,
+  combine: "any",
+  deadband: 1,
+} as const;
+
+// Pis store and exchange kinds by name, so you can insert a kind anywhere, but never rename one.
 const PROPERTIES = {
   temperature: {
     unit: "degC",
@@ -80,6 +92,7 @@ const PROPERTIES = {
     target: { min: 5, max: 35 },
     iio: { channel: "temp", factor: 1e-3 },
     hwmon: "temp",
+    deviceClass: "temperature",
   },
   humidity: {
     unit: "percent",
@@ -94,6 +107,7 @@ const PROPERTIES = {
     target: { min: 10, max: 90 },
     iio: { channel: "humidityrelative", factor: 1e-3 },
     hwmon: "humidity",
+    deviceClass: "humidity",
   },
   pressure: {
     unit: "hPa",
@@ -104,6 +118,7 @@ const PROPERTIES = {
     deadband: 0.3,
     jumpMax: 5,
     iio: { channel: "pressure", factor: 10 }, // From kPa.
+    deviceClass: "atmospheric_pressure",
   },
   co2: {
     unit: "ppm",
@@ -118,6 +133,7 @@ const PROPERTIES = {
     comfort: { low: 1_000, high: 1_000 }, // The usual advice for offices.
     target: { min: 400, max: 5_000 },
     iio: { channel: "concentration_co2", factor: 1e4 }, // From percent.
+    deviceClass: "carbon_dioxide",
   },
   // Fine dust. Common sensors measure up to 1,000 µg/m³.
   pm25: {
@@ -128,6 +144,7 @@ const PROPERTIES = {
     combine: "median",
     deadband: 2,
     iio: { channel: "massconcentration_pm2p5", factor: 1 },
+    deviceClass: "pm25",
   },
   // Sensirion's index of odours and solvents: 100 is the room's average over the last day.
   voc: { unit: "1", min: 1, max: 500, decimals: 0, combine: "median", deadband: 5 },
@@ -140,6 +157,7 @@ const PROPERTIES = {
     deadband: 3,
     comfort: { low: 40, high: 55 },
     target: { min: 20, max: 100 },
+    deviceClass: "sound_pressure",
   },
   light: {
     unit: "lx",
@@ -151,11 +169,12 @@ const PROPERTIES = {
     comfort: { low: 100, high: 500 }, // EN 12464-1 requires 500 lx at a desk.
     target: { min: 0, max: 20_000 },
     iio: { channel: "illuminance", factor: 1 },
+    deviceClass: "illuminance",
   },
-  motion: { unit: "boolean", min: 0, max: 1, decimals: 0, combine: "any", deadband: 1 },
-  contact: { unit: "boolean", min: 0, max: 1, decimals: 0, combine: "all", deadband: 1 },
+  motion: { ...YES_OR_NO, deviceClass: "motion" },
+  contact: { ...YES_OR_NO, combine: "all", deviceClass: "opening" },
   // Water where there should be none. 1 is wet.
-  leak: { unit: "boolean", min: 0, max: 1, decimals: 0, combine: "any", deadband: 1 },
+  leak: { ...YES_OR_NO, deviceClass: "moisture" },
   voltage: {
     unit: "V",
     min: -1_000,
@@ -165,27 +184,44 @@ const PROPERTIES = {
     deadband: 0.01,
     iio: { channel: "voltage", factor: 1e-3 },
     hwmon: "in",
+    deviceClass: "voltage",
   },
   count: { unit: "1", min: -1e9, max: 1e9, decimals: 0, combine: "first", deadband: 1 },
   // A negative value means that the device is feeding power into the grid.
-  power: { unit: "W", min: -1e5, max: 1e5, decimals: 0, combine: "median", deadband: 1 },
+  power: {
+    unit: "W",
+    min: -1e5,
+    max: 1e5,
+    decimals: 0,
+    combine: "median",
+    deadband: 1,
+    deviceClass: "power",
+  },
   // A running total. It starts at 0 again when the device is reset.
-  energy: { unit: "kWh", min: 0, max: 1e6, decimals: 2, combine: "median", deadband: 0.01 },
-  relay: { unit: "boolean", min: 0, max: 1, decimals: 0, combine: "any", deadband: 1 },
+  energy: {
+    unit: "kWh",
+    min: 0,
+    max: 1e6,
+    decimals: 2,
+    combine: "median",
+    deadband: 0.01,
+    deviceClass: "energy",
+  },
+  relay: { ...YES_OR_NO, deviceClass: "power" },
   // Whether a room is booked in its calendar. This is only recorded in the history.
-  booked: { unit: "boolean", min: 0, max: 1, decimals: 0, combine: "any", deadband: 1 },
+  booked: YES_OR_NO,
   // These are only recorded in the history too: whether a heater or a cooling device was on, and
   // whether a device was failing.
-  heating: { unit: "boolean", min: 0, max: 1, decimals: 0, combine: "any", deadband: 1 },
-  cooling: { unit: "boolean", min: 0, max: 1, decimals: 0, combine: "any", deadband: 1 },
-  failure: { unit: "boolean", min: 0, max: 1, decimals: 0, combine: "any", deadband: 1 },
+  heating: YES_OR_NO,
+  cooling: YES_OR_NO,
+  failure: YES_OR_NO,
   // The target of a room's thermostat. This is only recorded in the history.
   setpoint: { unit: "degC", min: -35, max: 70, decimals: 1, combine: "median", deadband: 0.1 },
 } as const satisfies Readonly<Record<string, KindProperties>>;
 
 export type Kind = keyof typeof PROPERTIES;
 
-/** All kinds of reading. To add one, extend the table above, and then fix the compiler's errors. */
+/** All kinds of reading. To add one, extend `locales/en/kinds.json` and the table above. */
 export const KINDS: Readonly<Record<Kind, KindProperties>> = PROPERTIES;
 
 export const KIND_NAMES = Object.keys(PROPERTIES) as readonly Kind[];

@@ -34,32 +34,8 @@ interface KindClass {
   readonly suggested_display_precision?: number;
 }
 
-const DEVICE_CLASSES: Readonly<Record<Kind, string | undefined>> = {
-  temperature: "temperature",
-  humidity: "humidity",
-  pressure: "atmospheric_pressure",
-  co2: "carbon_dioxide",
-  pm25: "pm25",
-  voc: undefined,
-  sound: "sound_pressure",
-  light: "illuminance",
-  motion: "motion",
-  contact: "opening",
-  leak: "moisture",
-  voltage: "voltage",
-  count: undefined,
-  power: "power",
-  energy: "energy",
-  relay: "power",
-  booked: undefined,
-  heating: undefined,
-  cooling: undefined,
-  failure: undefined,
-  setpoint: undefined,
-};
-
 function classOf(kind: Kind): KindClass {
-  const device_class = DEVICE_CLASSES[kind];
+  const device_class = KINDS[kind].deviceClass;
   const named = device_class === undefined ? { name: titleOf(kind) } : { device_class };
   if (isBooleanKind(kind)) return { platform: "binary_sensor", ...named };
 

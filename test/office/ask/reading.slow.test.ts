@@ -6,7 +6,7 @@ import { ROOM_KINDS } from "#base/readings/kind";
 import { wordsOf } from "#base/text/words";
 import { answerQuestion, completeQuestion } from "#office/ask/ask";
 import { LANGUAGES } from "#office/ask/languages/all";
-import { phrasesOf } from "#office/ask/languages/language";
+import { phrasesOf, phrasesOfKind } from "#office/ask/languages/language";
 import { Parser } from "#office/ask/reading/parse";
 import type { AskView } from "#office/ask/view";
 import { pattern } from "../../support/catalogue-texts.ts";
@@ -125,7 +125,7 @@ test("every suggestion of a language is understood in that language", () => {
         const question = template
           .replace("{room}", "meeting room")
           .replace("{person}", "Ana")
-          .replace("{kind}", phrasesOf(language.vocabulary.kinds[kind])[0] ?? "");
+          .replace("{kind}", phrasesOfKind(language, kind)[0] ?? "");
         const { intent, doubts } = new Parser(OFFICE, language.name).parse(question);
         assert.ok(intent.type !== "unknown" && intent.type !== "refusal" && doubts === 0, question);
       }

@@ -47,8 +47,13 @@ function findUnits([key, value]: readonly [string, unknown]): LineField["units"]
 const BOTH_SCALES = /(\d ?[°º*]? ?([CF]))[\s,/|~(]{1,5}-?[\d.]+ ?[°º*]? ?(?!\2)[CF]\b\)?/g;
 /** The same for a pressure, as in "1009.2 mb, 29.8 inHg". */
 const ALSO_IN_MERCURY = /(?<=Pa|mb|mbar)[\s,/(]{1,5}[\d.]+ ?(in|mm)Hg\)?/g;
+/** A pattern for the kinds whose names end in a digit. */
+const NUMBERED_KINDS = KIND_NAMES.filter((kind) => /\d$/.test(kind)).join("|");
 /** The place for a colon in "co2 640" and "co2,640". The number in "PM 2.5" is part of a label. */
-const BEFORE_NUMBER = /(?<=[\p{L})\]₂%]|co2|pm ?2[._]?5)(?<!\bpm)[\s,;]{1,40}(?=[-+−]?\.?\d)/giu;
+const BEFORE_NUMBER = new RegExp(
+  String.raw`(?<=[\p{L})\]₂%]|${NUMBERED_KINDS}|pm ?2[._]?5)(?<!\bpm)[\s,;]{1,40}(?=[-+−]?\.?\d)`,
+  "giu",
+);
 /** The place for a colon in "door open", or before the "no" in "pir no motion". */
 const BEFORE_LAST_WORD = /[\s,;]{1,40}(?=(no )?[^\s,;]+$)/i;
 /** Matches a separator between two fields. It skips the comma in "21,5" and the dash in "-3". */
@@ -121,7 +126,7 @@ function isKnownUnit(text: string): boolean {
 
 /** Whether some kind of reading can be converted from this unit. */
 export function isSupportedUnit(text: string): boolean {
-  return KIND_NAMES.some((kind) => kind !== "setpoint" && isUnitOf(kind, text));
+  return KIND_NAMES.some((kind) => isUnitOf(kind, text));
 }
 
 /** Returns the items of a setting such as "F, Pa". */

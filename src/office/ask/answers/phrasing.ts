@@ -5,9 +5,10 @@ import type { TFunction } from "i18next";
 import type { Catalogues } from "#base/language/catalogues";
 import { type Degrees, fromCelsius, toCelsius } from "#base/language/degrees";
 import { Formats } from "#base/language/formats";
+import { optionalText } from "#base/language/optional-text";
 import { textsIn } from "#base/language/translate";
 import type { ActuatorKind } from "#base/readings/actuator";
-import { type Kind, UNITS, type Unit, unitOf } from "#base/readings/kind";
+import { isUnit, type Kind, UNITS, type Unit, unitOf } from "#base/readings/kind";
 import { kindName } from "#base/readings/kind-name";
 import { nameOfRoomKey, roomKey } from "#base/text/room-name";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
@@ -349,7 +350,11 @@ export class Phrasing {
 
   withUnit(count: number, unit: Unit | TimeUnit): string {
     const number = this.formats.number(count, DECIMALS_MAX);
-    return unit === "1" || unit === "boolean" ? number : this.t(`units.${unit}`, { count, number });
+    if (unit === "1" || unit === "boolean") return number;
+
+    // A unit that the catalogue doesn't spell out is written with its symbol.
+    const symbol = isUnit(unit) ? UNITS[unit].symbol : unit;
+    return optionalText(this.t, "units", unit, { count, number }) ?? `${number} ${symbol}`;
   }
 }
 

@@ -3,7 +3,8 @@
 
 import type { LanguageCode } from "#base/language/languages";
 import type { ActuatorKind, Switched } from "#base/readings/actuator";
-import type { Kind, RoomKind } from "#base/readings/kind";
+import type { Kind } from "#base/readings/kind";
+import { kindName } from "#base/readings/kind-name";
 import type { ThermostatJob } from "../../thermostats/turn.ts";
 import type { Side, Write } from "../intent.ts";
 
@@ -29,10 +30,15 @@ export function phrasesOf(text: Phrases = ""): readonly string[] {
   return text.split(",").flatMap((phrase) => phrase.trim() || []);
 }
 
+/** Returns the phrases for a kind of reading. The default is its name in `kinds.json`. */
+export function phrasesOfKind(language: Language, kind: Kind): readonly string[] {
+  return phrasesOf(language.vocabulary.kinds[kind] ?? kindName(kind, language.name));
+}
+
 /** The phrases in questions. A phrase can be in several groups. */
 export interface Vocabulary {
   /** Suggestions use the first phrase of each kind. */
-  readonly kinds: Readonly<Record<RoomKind, Phrases> & Partial<Record<Kind, Phrases>>>;
+  readonly kinds: Readonly<Partial<Record<Kind, Phrases>>>;
   /** Adjectives, such as "hot". */
   readonly qualities: Qualities;
   /** Superlatives, such as "hottest". */

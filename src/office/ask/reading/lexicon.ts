@@ -12,7 +12,7 @@ import { oncePer } from "#base/once-per";
 import type { ActuatorKind } from "#base/readings/actuator";
 import { ROOM_KINDS } from "#base/readings/kind";
 import { isIp, isMac, isNumber, type Words, wordsOf } from "#base/text/words";
-import { type Language, phrasesOf, type TimeWord } from "../languages/language.ts";
+import { type Language, phrasesOf, phrasesOfKind, type TimeWord } from "../languages/language.ts";
 import { isDate, joinDates } from "./dates.ts";
 import type { Names } from "./names.ts";
 import { is, type Tag, type Term } from "./sentence.ts";
@@ -44,8 +44,9 @@ export class Lexicon {
 
   constructor(readonly language: Language) {
     const { vocabulary } = language;
-    const { kinds, words, times, most } = vocabulary;
-    for (const kind of ROOM_KINDS) this.add(phrasesOf(kinds[kind]), { tags: ["kind"], kind });
+    const { words, times, most } = vocabulary;
+    for (const kind of ROOM_KINDS)
+      this.add(phrasesOfKind(language, kind), { tags: ["kind"], kind });
     // Add the words for high values ("above") and for low values ("below").
     for (const side of ["above", "below"] as const) {
       for (const kind of ROOM_KINDS) {

@@ -13,7 +13,7 @@
 import { type Words, wordsOf } from "#base/text/words";
 import type { Intent } from "../intent.ts";
 import { LANGUAGES } from "../languages/all.ts";
-import { type Language, phrasesOf } from "../languages/language.ts";
+import { type Language, phrasesOfKind } from "../languages/language.ts";
 import type { AskView } from "../view.ts";
 import type { ReadingOrder } from "./lexicon.ts";
 import { lexiconOf } from "./lexicon.ts";
@@ -95,7 +95,7 @@ export class Parser {
     const slots: Readonly<Record<string, string | undefined>> = {
       room: roomView?.label ?? roomView?.name ?? room?.replace(/[-_]+/g, " "),
       person: terms.find(({ person }) => person !== undefined)?.person,
-      kind: kind && phrasesOf(language.vocabulary.kinds[kind])[0],
+      kind: kind && phrasesOfKind(language, kind)[0],
     };
 
     // Ignore filler words, except at the end, where they may be the start of a longer word.
