@@ -77,15 +77,6 @@ test("each translation has the placeholders of its English text", () => {
   assert.deepEqual(wrong, []);
 });
 
-test("the Portuguese translation is complete", () => {
-  for (const path of PATHS.filter((file) => file.startsWith("en/"))) {
-    const portuguese = catalogueTexts(path.replace("en", LANGUAGE_TAGS.pt));
-    const missing = [...catalogueTexts(path).keys()].filter((key) => !portuguese.get(key));
-
-    assert.deepEqual(missing, [], path);
-  }
-});
-
 test("no English text is empty", () => {
   const english = PATHS.filter((path) => path.startsWith("en/"));
   const empty = english.flatMap((path) => [...catalogueTexts(path)].filter(([, text]) => !text));

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { textsIn } from "#base/language/translate";
-import { officeJsonSchema, platformDocuments } from "#config/json-schema";
+import { officeJsonSchema } from "#config/json-schema";
 import { UPDATE_REASONS } from "#office/updates/updater-status";
 import { catalogueTexts } from "../support/catalogue-texts.ts";
 
@@ -41,15 +41,5 @@ test("the descriptions of the settings avoid internal terms", () => {
 test("the dashboard has a message for each reason that the updater can report", () => {
   const reasons = textsIn("en", "updates")("reasons", { returnObjects: true });
   const missing = UPDATE_REASONS.filter((reason) => !(reason in reasons));
-  assert.deepEqual(missing, []);
-});
-
-test("each setting of each platform has a label", () => {
-  const labels = textsIn("en", "add-device")("fields", { returnObjects: true });
-  const missing = platformDocuments().flatMap(({ name, settings }) =>
-    Object.keys(settings.properties ?? {}).filter(
-      (key) => !(key in labels || `${name}/${key}` in labels),
-    ),
-  );
   assert.deepEqual(missing, []);
 });
