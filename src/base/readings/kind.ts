@@ -8,6 +8,7 @@ export const UNITS = {
   hPa: { symbol: "hPa", decimals: 1 },
   ppm: { symbol: "ppm", decimals: 0 },
   "ug/m3": { symbol: "µg/m³", decimals: 0 },
+  "Bq/m3": { symbol: "Bq/m³", decimals: 0 },
   dB: { symbol: "dB", decimals: 1 },
   lx: { symbol: "lx", decimals: 0 },
   boolean: { symbol: "", decimals: 0 },
@@ -146,8 +147,20 @@ const PROPERTIES = {
     iio: { channel: "massconcentration_pm2p5", factor: 1 },
     deviceClass: "pm25",
   },
+  // Dust with particles of up to 10 µm, which includes the fine dust.
+  pm10: {
+    unit: "ug/m3",
+    min: 0,
+    max: 5_000,
+    decimals: 0,
+    combine: "median",
+    deadband: 2,
+    iio: { channel: "massconcentration_pm10", factor: 1 },
+    deviceClass: "pm10",
+  },
   // Sensirion's index of odours and solvents: 100 is the room's average over the last day.
   voc: { unit: "1", min: 1, max: 500, decimals: 0, combine: "median", deadband: 5 },
+  radon: { unit: "Bq/m3", min: 0, max: 50_000, decimals: 0, combine: "median", deadband: 5 },
   sound: {
     unit: "dB",
     min: -120,

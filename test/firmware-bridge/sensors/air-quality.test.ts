@@ -17,14 +17,15 @@ import { RegisterChip } from "../../support/fakes/i2c.ts";
 import { Fixture } from "./bridge-hardware-fixture.ts";
 
 const CLIMATE = { temperature: -3.5, humidity: 41.25 };
-const POLLUTION = { pm25: 12.3, voc: 180 };
+const DUST = { pm25: 12.3, pm10: 14.8 };
+const POLLUTION = { ...DUST, voc: 180 };
 const AIR = { ...CLIMATE, ...POLLUTION, co2: 812, pressure: 990 };
 const CO2_SETTINGS = { altitude: 300, selfCalibration: true, temperatureOffset: 2 };
 
 /** Each model's driver, its first values, and the values that it adds after warming up. */
 const MODELS = {
   scd30: { Driver: Scd30Driver, first: { ...CLIMATE, co2: 812 }, later: {} },
-  sen50: { Driver: Sen5xDriver, first: {}, later: { pm25: 12.3 } },
+  sen50: { Driver: Sen5xDriver, first: {}, later: DUST },
   sen54: { Driver: Sen5xDriver, first: CLIMATE, later: POLLUTION },
   sen55: { Driver: Sen5xDriver, first: CLIMATE, later: POLLUTION },
   sen66: { Driver: Sen66Driver, first: CLIMATE, later: { ...POLLUTION, co2: 812 } },

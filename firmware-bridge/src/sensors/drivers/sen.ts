@@ -45,6 +45,7 @@ const SPS30_TYPE = "00080000";
  */
 const FIELDS = {
   pm25: { word: 1, scale: 10, min: 0 },
+  pm10: { word: 3, scale: 10, min: 0 },
   humidity: { word: 4, scale: 100, min: 0 },
   temperature: { word: 5, scale: 200, min: -0x8000 },
   voc: { word: 6, scale: 10, min: 10 },
@@ -64,12 +65,13 @@ interface Family {
   readonly stopMs: Millis;
 }
 
-const COMMON_FIELDS = ["pm25", "humidity", "temperature", "voc"] as const;
+const DUST_FIELDS: readonly Field[] = ["pm25", "pm10"];
+const COMMON_FIELDS = [...DUST_FIELDS, "humidity", "temperature", "voc"] as const;
 
 const SEN5X: Family = {
   name: "SEN5x",
   models: new Map<string, readonly Field[]>([
-    ["SEN50", ["pm25"]],
+    ["SEN50", DUST_FIELDS],
     ["SEN54", COMMON_FIELDS],
     ["SEN55", COMMON_FIELDS],
   ]),
@@ -164,7 +166,7 @@ abstract class SenDriver implements PolledDriver {
     const runningMs = this.access.clock.monotonicMs() - this.startedMs;
     const hasDust = runningMs >= DUST_WARM_UP_MS && (status & DUST_ERRORS) === 0;
     const values = kinds
-      .filter((kind) => kind !== "pm25" || hasDust)
+      .filter((kind) => !DUST_FIELDS.includes(kind) || hasDust)
       .flatMap((kind) => decodeField(bytes, kind) ?? []);
 
     const expected = runningMs < WARM_UP_MS ? [] : kinds;
@@ -228,7 +230,7 @@ function decodeField(bytes: Buffer, kind: Field): Measurement | undefined {
 }
 
 function explainMissing(name: string, kind: Field): Diagnosis {
-  if (kind === "pm25") return diagnose("air-sensor-no-dust", { name });
+  if (DUST_FIELDS.includes(kind)) return diagnose("air-sensor-no-dust", { name });
 
   return diagnose("air-sensor-incomplete", { name });
 }
