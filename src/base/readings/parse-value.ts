@@ -144,6 +144,9 @@ export interface WrittenValue {
 
 /** Returns the kind for a name such as "Temp", "CO₂" or "Relative humidity", if there is one. */
 export function kindOfName(name: string): Kind | undefined {
+  // Without its punctuation, the particle size PM1.0 would be mistaken for PM10.
+  if (/1[\W_]+0/.test(name)) return undefined;
+
   const plain = name
     .normalize("NFKD")
     .toLowerCase()

@@ -20,6 +20,8 @@ export const SPELLINGS: readonly (readonly [label: string, value: string, Readin
   ["CO₂ [ppm]", "760", { co2: 760 }],
   ["Pressure", "100900 Pa", { pressure: 1009 }],
   ["PM2.5", "12 µg/m³", { pm25: 12 }],
+  ["PM10", "20 ug/m3", { pm10: 20 }],
+  ["Radon (Bq/m³)", "85", { radon: 85 }],
   ["PIR", "on", { motion: 1 }],
   ["Door", "open", { contact: 0 }],
   ["window_open", "true", { contact: 0 }],
@@ -31,6 +33,7 @@ export const SAMPLES: readonly Sample[] = [
   ['{"kind":"Temp","value":"70.7","unit":"F"}', WARM],
   ['{"co2":760,"temperature":"21.5","humidity":"44.0"}', { ...AIR, co2: 760 }],
   ['{"temperature":21.5,"humidity":nan,"voltage":3000,"count":7}', WARM],
+  ['{"PM1.0":3,"pm1_0":3,"PM10":20}', { pm10: 20 }],
   ['{"id":0,"tC":21.5,"tF":70.7}', WARM],
   ['{"temperature":{"value":70.7,"unit":"F"}}', WARM],
   [

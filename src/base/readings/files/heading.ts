@@ -143,7 +143,7 @@ function splitAtKinds(words: readonly string[]) {
     // Find the longest phrase that starts at this word and names a kind.
     const phrase = phrasesOf(words.slice(index), (remaining, length) =>
       remaining.slice(0, length),
-    ).find((candidate) => !candidate.includes("%") && kindOfName(candidate.join("")));
+    ).find((candidate) => !candidate.includes("%") && kindOfName(candidate.join(" ")));
     const kind = kindOfName(phrase?.join("") ?? "");
     if (kind === undefined) {
       after.push(words[index] ?? "");
