@@ -567,7 +567,4 @@ if [ -t 1 ] && [ -z "${NO_COLOR:-}" ] && [ "${TERM:-dumb}" != dumb ]; then
 fi
 say "$status"
 
-# The service can't read the rules of a firewall, because it is not root.
-watercooler doctor 2>/dev/null | sed -n 's/^warn  *firewall  */\nWarning: /p' || true
-
 }

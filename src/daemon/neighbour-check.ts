@@ -6,12 +6,13 @@
 
 import { once } from "node:events";
 import { connect } from "node:net";
+import { networkInterfaces } from "node:os";
 import type { NodeId } from "#base/id";
-import { isInSubnet } from "#base/ip";
+import { isInSubnet, isLinkLocal } from "#base/ip";
+import { isContainerInterface, lanMac } from "#base/network/interface-kinds";
 import { type Fault, fault } from "#base/problems/fault";
 import type { Service } from "#base/service";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
-import { localNetworks } from "#doctor/firewall/check";
 import type { FeatureContext } from "#feature/feature";
 import { ONLY } from "#mesh/tables/keys";
 import { networkFeature } from "#office/network/feature";
@@ -74,10 +75,10 @@ export class NeighbourCheck implements Service {
    * Returns the dashboard ports of a Pi that aren't open at any of its addresses in our subnets.
    */
   private async findClosedPorts(id: NodeId): Promise<readonly number[]> {
-    const networks = localNetworks();
+    const subnets = listLocalSubnets();
     // `subnet` begins with this Pi's own address, as in 192.168.1.11/24. That address is excluded.
     const isNeighbour = (ip: string) =>
-      networks.some(({ subnet }) => isInSubnet(ip, subnet) && !subnet.startsWith(`${ip}/`));
+      subnets.some((subnet) => isInSubnet(ip, subnet) && !subnet.startsWith(`${ip}/`));
 
     const urls = nodeTable.get(this.context.replica, id, ONLY)?.api ?? [];
     const results = await Promise.all(
@@ -120,4 +121,15 @@ async function tryPort(host: string, port: number) {
   } catch {
     return { host, port, isOpen: false };
   }
+}
+
+/** Returns this machine's IPv4 subnets, except those of containers and VPNs. */
+function listLocalSubnets(): readonly string[] {
+  return Object.entries(networkInterfaces()).flatMap(([device, addresses = []]) =>
+    addresses.flatMap(({ family, mac, address, cidr }) => {
+      const isLocal =
+        lanMac(device, mac) !== undefined && !isContainerInterface(device) && !isLinkLocal(address);
+      return family === "IPv4" && isLocal && cidr !== null ? cidr : [];
+    }),
+  );
 }

@@ -13,7 +13,6 @@ import type { BluezRadio } from "#firmware-bridge/bluetooth/bluez";
 import type { Hardware } from "#firmware-bridge/buses/hardware";
 import { whyI2cIsOff } from "#firmware-bridge/buses/i2c-buses";
 import { type Finding, failure, fine, type LocalNodeState, unchecked, warning } from "./finding.ts";
-import { checkFirewall, type FirewallConfig } from "./firewall/check.ts";
 import { checkPower, readSupply, type SupplyState } from "./power.ts";
 import { type RunProgram, runProgram } from "./run-program.ts";
 
@@ -41,7 +40,7 @@ interface CheckCircumstances {
 
 /** Returns the checks that don't need root and have no side effects. */
 export function machineChecks(
-  config: FirewallConfig & Pick<Config, "dataDir">,
+  config: Pick<Config, "dataDir">,
   { node, wallMs, options, supply }: CheckCircumstances,
   files: Hardware["files"],
 ): readonly NamedCheck[] {
@@ -58,7 +57,6 @@ export function machineChecks(
     ["disk", onlyOnPi(() => checkOverlay(files))],
     ["clock", () => checkClock(wallMs, runProgram)],
     ["wifi", () => checkWifi(files, runProgram)],
-    ["firewall", () => checkFirewall(config, runProgram)],
     ["i2c", () => checkI2c(files)],
     ["keys", async () => checkKeys(dataDir, options)],
   ];

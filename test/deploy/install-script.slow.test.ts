@@ -62,11 +62,7 @@ function fakeMachine(context: TestContext, options: Machine) {
   program("dpkg-deb", `basename "$4" .deb | sed 's/_.*_/ /'`);
   program("head", `printf '${model}\\0'`);
   program("id", `echo ${root === "root" ? 0 : 1000}`);
-  program(
-    "watercooler",
-    `[ "$1" != doctor ] || printf 'ok    disk      free\\nwarn  firewall  ports are blocked\\n'
-grep -qx active ${states} && echo "the answer of watercooler $*"`,
-  );
+  program("watercooler", `grep -qx active ${states} && echo "the answer of watercooler $*"`);
   program("sleep");
   for (const name of ["lslocks", "dpkg-query", "timedatectl", "udevadm"]) program(name);
   program("df", `echo ${options.freeMb ?? 9_000}`);
@@ -126,7 +122,7 @@ test("install.sh installs the newest package next to it, and prints the status",
   assert.equal(status, 0, stderr);
   assert.equal(INSTALLS.exec(done)?.[1], join(folder, "watercooler_0.10.0_arm64.deb"));
   assert.match(stdout, /^Setting up Watercooler on Raspberry Pi 4 .* \(arm64\)\.$/m);
-  assert.match(stdout, /^the answer of watercooler status\n\nWarning: ports are blocked\n$/m);
+  assert.match(stdout, /^the answer of watercooler status\n$/m);
 });
 
 test("install.sh accepts the file name of a package", (context) => {

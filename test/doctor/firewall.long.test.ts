@@ -1,6 +1,5 @@
 import test from "node:test";
 import { MINUTE_MS } from "#base/time/time";
-import type { Finding } from "#doctor/finding";
 import { DROP_CONNECTIONS, programMissing, shellOn } from "../support/firewalls.ts";
 import { type Host, Lan, lanMissing } from "../support/lan.ts";
 import { until } from "../support/until.ts";
@@ -17,12 +16,6 @@ test("the office reports a Pi whose firewall blocks its dashboard", { skip }, as
 
   const isReported = () => open.text("/v1/alerts").includes("dashboard-blocked");
   await until("its neighbour reports it", isReported, 3 * MINUTE_MS);
-
-  const { id = "" } = guarded.get<{ id: string }>("/v1/nodes/self/status") ?? {};
-  const isFirewall = ({ check, state }: Finding) => check === "firewall" && state === "warn";
-  await until("its own finding is published", () =>
-    Boolean(open.get<Finding[]>(`/v1/nodes/${id}/doctor`)?.some(isFirewall)),
-  );
 
   shellOn(guarded, "nft flush ruleset");
   await until("the problem ends", () => !isReported(), 2 * MINUTE_MS);

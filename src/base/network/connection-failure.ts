@@ -82,7 +82,7 @@ export function explainFailure(code: string, destination: Destination): string {
 
 function unreachableAdvice({ host, port }: Destination): string {
   const doctor = 'Run "sudo watercooler doctor" on the Pi';
-  const firewall = `${doctor} to see whether its firewall is blocking port ${port}.`;
+  const firewall = `${doctor} and check whether its firewall is blocking port ${port}.`;
   if (isTailnetHost(host)) {
     return (
       'Run "tailscale status" to check that both computers are online. Make sure that the ' +

@@ -13,6 +13,7 @@ import { BluezRadio } from "#firmware-bridge/bluetooth/bluez";
 import { createHardware } from "#firmware-bridge/buses/hardware";
 import { checkDataFormat } from "#trust/members/membership-file";
 import { PACKAGE_UNIT } from "../client.ts";
+import { describeFirewallPorts } from "./firewall.ts";
 import { checkNeighbours, checkPeers, checkPort } from "./network.ts";
 import { checkService } from "./service.ts";
 
@@ -47,10 +48,11 @@ export async function examine(
   ];
   const checks: readonly NamedCheck[] = [
     ["service", () => checkService(runProgram)],
-    ...machineChecks({ ...config, isInstalled }, { node, wallMs: Date.now(), options }, files),
+    ...machineChecks(config, { node, wallMs: Date.now(), options }, files),
     ["disk", async () => checkFormat(config.dataDir)],
     // A node that isn't installed and has no configuration file ("ad hoc") picks free ports itself.
     ...(config.isAdHoc ? [] : portChecks),
+    ["firewall", async () => describeFirewallPorts({ ...config, isInstalled })],
     ["https", async () => checkCertificate(config)],
     ["bluetooth", async () => (radio ? checkBluetooth(radio, runProgram) : [])],
     ["network", () => checkNeighbours(config.neighbours, node)],
