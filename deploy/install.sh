@@ -444,7 +444,7 @@ if grep -qs '"credential"' "$DATA/membership.json" && ! grep -qs '"format"' "$DA
 Nothing was changed. To keep your settings:
   1. With version 0.4.0, run: sudo watercooler settings export > office.yaml
   2. Run: sudo systemctl stop watercooler && sudo mv $DATA $DATA.old
-  3. Run this installer again, and then: sudo watercooler settings import office.yaml"
+  3. Install version 0.6.0, and run: sudo watercooler settings import office.yaml"
 fi
 
 trap interrupted INT TERM

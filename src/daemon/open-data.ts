@@ -12,8 +12,9 @@ import { type EnterPorts, enterOffice } from "#trust/joining/enter-office";
 import { loadOrMintCertificate } from "#trust/keys/certificate";
 import { type Identity, loadOrCreateIdentity } from "#trust/keys/identity";
 import { makeFolder } from "#trust/keys/make-folder";
-import { checkDataFormat, type Membership } from "#trust/members/membership-file";
+import type { Membership } from "#trust/members/membership-file";
 import { finishRestore } from "./backup/finish-restore.ts";
+import { checkDataVersion } from "./data-version.ts";
 
 export interface NodeData {
   readonly identity: Identity;
@@ -24,7 +25,7 @@ export interface NodeData {
 
 /** Opens the data folder. A node that has no office yet first joins or creates one. */
 export async function openData(config: Config, ports: EnterPorts): Promise<Result<NodeData>> {
-  const format = checkDataFormat(config.dataDir);
+  const format = checkDataVersion(config.dataDir);
   if (!format.ok) {
     // The data is from a version that is too old. This callback keeps systemd from restarting the
     // node.

@@ -272,12 +272,6 @@ devices:
     78,
     /:2: The setting "mqtt\.url" .*mqtt:\/\//,
   );
-  const chosen = `rooms:\n  lab: { sensors: { temperature: ${await idOf("desk")}x } }`;
-  assertFailed(
-    await importSettings(chosen),
-    78,
-    /:2: The setting "rooms\.lab\.sensors\.temperature" .*"desk-\w+"\?/,
-  );
 
   assert.equal(await output("settings export"), before);
 });

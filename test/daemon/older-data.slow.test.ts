@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
 import { silentLog } from "#base/log";
@@ -11,6 +11,7 @@ import { joinOffice } from "#daemon/join";
 import { openData } from "#daemon/open-data";
 import { EXAMPLE_KEY } from "#feature/fields";
 import { generateKeyPem } from "#trust/keys/identity";
+import { inRepository } from "../support/repository.ts";
 import {
   backUpStopped,
   order,
@@ -68,4 +69,23 @@ test("a backup of 0.4.0 is refused, and nothing is restored", async (t) => {
   const result = await restoreInto(join(folder, "old.backup"), join(folder, "data"));
   assert.match(result.ok ? "" : result.error, INSTRUCTIONS);
   assert.deepEqual(snapshot(folder), before);
+});
+
+test("the data folder of 0.5.0 and its backup are refused, with advice", async (t) => {
+  const advice = /from Watercooler 0\.5\.0.*version 0\.6\.0/;
+  const folder = tempFolder(t);
+  const data = join(folder, "old");
+  cpSync(inRepository("test/system/released/unconverted-0.5.0"), data, { recursive: true });
+  const before = snapshot(data);
+
+  const config = completeConfig({}, { env: {}, hostname: "hall", homedir: "" }, data);
+  const clock = { wallMs: () => 0, monotonicMs: () => 0 };
+  const opened = await openData(config, { clock, log: silentLog, signal: t.signal });
+  assert.match(opened.ok ? "" : opened.error, advice);
+  assert.deepEqual(snapshot(data), before);
+
+  await backUpStopped(data, join(folder, "old.backup"));
+  const restored = await restoreInto(join(folder, "old.backup"), join(folder, "new"));
+  assert.match(restored.ok ? "" : restored.error, advice);
+  assert.ok(!readdirSync(join(folder, "new")).includes("state.db"));
 });

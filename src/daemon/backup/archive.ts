@@ -42,7 +42,7 @@ const OLDER_BACKUP =
   "This backup is from Watercooler 0.4.0 or earlier, which this version can't read. Nothing was " +
   "changed. To get your settings back, restore it with version 0.4.0 and run " +
   '"watercooler settings export > office.yaml". Then run ' +
-  '"watercooler settings import office.yaml" with this version.';
+  '"watercooler settings import office.yaml" with version 0.6.0.';
 
 const manifestSchema = v.object({
   format: v.number(),

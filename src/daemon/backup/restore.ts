@@ -10,6 +10,7 @@ import { acquireLock } from "#mesh/store/lock";
 import { identityFromPem, syncToDisk } from "#trust/keys/identity";
 import { makeFolder } from "#trust/keys/make-folder";
 import { checkDataFormat, readMembership } from "#trust/members/membership-file";
+import { checkBackupVersion } from "../data-version.ts";
 import { type Archive, openArchive, readArchive } from "./archive.ts";
 import { asOwner, dataFilesIn, namesIn } from "./data-files.ts";
 import {
@@ -105,6 +106,9 @@ function restoreFrom(backup: Archive, dataDir: string, over: RestoreOver): Resul
 function extract(backup: Archive, folder: string): Result<void> {
   const manifest = readArchive(backup, folder);
   if (!manifest.ok) return manifest;
+
+  const version = checkBackupVersion(folder);
+  if (!version.ok) return version;
 
   const keyPath = join(folder, "identity.pem");
   if (!existsSync(keyPath)) return err("The backup doesn't contain a private key.");

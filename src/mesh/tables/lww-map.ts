@@ -194,7 +194,7 @@ export function lwwMap<K, V>(declaration: LwwMapDeclaration<K, V>): LwwMap<K, V>
   return new LwwMap(declaration);
 }
 
-/** The timestamp of the writes of `setFallback`, which is earlier than that of any other write. */
+/** The timestamp of the values that version 0.6.0 converted. Any other write is later. */
 export const FALLBACK_WALL_MS = 0;
 
 export type AnyLwwMap = LwwMap<unknown, unknown>;
@@ -329,20 +329,6 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
     const edits = this.listEdits(before, valid.value, write, defaults);
     const encoded = this.encode(entryKey, write, edits);
     return this.write(context, key, encoded, "durable");
-  }
-
-  /**
-   * Stores a value that no person chose, such as one that was converted from an earlier version. It
-   * loses to concurrent changes, and isn't listed in `conflicts` when it does. The write is
-   * batched, so it also takes effect on a full disk.
-   */
-  setFallback(context: WriteContext, key: K, value: V): Result<void, WriteRefusal> {
-    const { replica, self } = context;
-    const replaced = replacing(this.validWrites(replica, this.entryKey(key)));
-    const stamp = { wallMs: FALLBACK_WALL_MS, counter: 0 };
-    const write = { ...replaced, origin: self, by: self, stamp, author: undefined };
-    const encoded = encodeWrite({ ...write, value: JSON.stringify(value), edits: editRow(write) });
-    return this.write(context, key, encoded, "batched");
   }
 
   /** Returns the writes to private keys in all Pis' entries, including replaced writes. */

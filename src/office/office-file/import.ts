@@ -26,7 +26,6 @@ import { unknownName } from "#base/text/nearest";
 import { roomKey } from "#base/text/room-name";
 import { type ConfigMistake, findProblems, removeEmptyKeys } from "#config/check";
 import { officeFileSchema } from "#config/office-schema";
-import { renameOldKeys } from "#config/renamed-keys";
 import type { FeatureContext } from "#feature/feature";
 import { Refused } from "#feature/operation";
 import { deviceSchema } from "#firmware-bridge/catalogue";
@@ -54,7 +53,6 @@ import { PROTECTIVE_RULES } from "../settings/shared/ready-rules.ts";
 import { isIntegrationSetting } from "../settings/shared/settings-pages.ts";
 import { settingsTable } from "../settings/tables.ts";
 import { settingsDocument } from "../settings/view.ts";
-import { convertOldFile } from "../upgrade/old-file.ts";
 import { exportOffice } from "./export.ts";
 import { completeItems, findClearedKeys } from "./merge.ts";
 
@@ -76,11 +74,6 @@ export function importChanges(
 ): Change[] {
   const current = exportOffice(context);
 
-  // Convert a file from an older version to the current format, in place.
-  const duplicateKeyMistakes = renameOldKeys(given);
-  const keptDevices = unlisted === "remove" && given.devices !== undefined ? {} : current.devices;
-  const oldSectionMistakes = convertOldFile(context, given, mappingOf(keptDevices));
-
   // Note the keys that the file sets to null, fill in the fields that it omits, and validate it.
   const cleared = findClearedKeys(given);
   const file = unlisted === "keep" ? completeItems(given, findKeptValues(context, current)) : given;
@@ -89,11 +82,7 @@ export function importChanges(
   const mistakes = findProblems(officeFileSchema, file).filter(
     ({ keys, isUnknownKey }) => isUnknownKey || !isIntegrationSetting(String(keys[0])),
   );
-  mistakes.push(
-    ...duplicateKeyMistakes,
-    ...oldSectionMistakes,
-    ...findMissingSecrets(file, current),
-  );
+  mistakes.push(...findMissingSecrets(file, current));
 
   // Build a row for everything that the file says about devices and rooms.
   const { rooms, devices, ...settings } = file;

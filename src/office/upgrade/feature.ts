@@ -1,46 +1,29 @@
-// Upgrade: converts the data of earlier versions, so that other features only know today's format.
+// Marks the data as being newer than version 0.5.0. `daemon/data-version.ts` looks for this mark.
 //
-// The steps run whenever a Pi starts, before `control` can switch anything. Each step removes what
-// it has converted or records that it has run, so it finds nothing to do the next time.
-// `old-file.ts` converts exported files.
-//
-// If a Pi dies during a step, or can't write to its disk, it repeats the step at its next start.
+// Version 0.6.0 looks for it too, after a rollback. Without the mark, it would convert the data as
+// if it were from 0.5.0, and turn on every thermostat that has a target but no mode.
 
-import type { Result } from "#base/result";
-import type { WriteRefusal } from "#base/service";
-import type { Feature, FeatureContext } from "#feature/feature";
-import { convertStoredEvents } from "./destination-events.ts";
-import { convertStoredChoices } from "./sensor-choices.ts";
-import { chosenSensorTable, modesConvertedTable } from "./tables.ts";
-import { findImplicitModes, outdatedModeChanges, storeImplicitModes } from "./thermostat-modes.ts";
+import { record, uint } from "#base/bytes/tlv";
+import type { Feature } from "#feature/feature";
+import { ONLY, singleKey } from "#mesh/tables/keys";
+import { singleWriterTable } from "#mesh/tables/single-writer-table";
 
-/** A step must be safe to repeat, and to run on several Pis at once. */
-type UpgradeStep = (context: FeatureContext) => Result<void, WriteRefusal>;
+/** `count` is the number of thermostat modes that version 0.6.0 converted on this Pi. */
+export const modesConvertedTable = singleWriterTable({
+  name: "modes-converted",
+  key: singleKey,
+  record: record({ count: uint(1) }),
+});
 
-export const upgradeFeature: Feature<FeatureContext> = {
-  tables: [chosenSensorTable, modesConvertedTable],
-  // When a room gets a new thermostat, it must not inherit a mode that was converted for an old
-  // one.
-  impliedChanges: (changes, { replica }) => outdatedModeChanges(changes, replica),
+export const upgradeFeature: Feature = {
+  tables: [modesConvertedTable],
   create(context) {
-    // In 0.5.0, a thermostat could be on without a stored mode. Find these thermostats now, before
-    // the mesh starts and brings in newer data, in which a missing mode means off.
-    const modes = findImplicitModes(context.replica);
-    const steps = [
-      convertStoredChoices,
-      convertStoredEvents,
-      () => storeImplicitModes(context, modes),
-    ];
-    context.run({ start: () => runSteps(context, steps) });
+    context.run({
+      start() {
+        if (modesConvertedTable.get(context.replica, context.self, ONLY)) return;
+        modesConvertedTable.set(context, ONLY, { count: 0 });
+      },
+    });
     return context;
   },
 };
-
-function runSteps(context: FeatureContext, steps: readonly UpgradeStep[]): void {
-  for (const step of steps) {
-    const result = step(context);
-    if (result.ok) continue;
-
-    context.log.write("error", "couldn't convert old settings", { reason: result.error.detail });
-  }
-}

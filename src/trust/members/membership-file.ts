@@ -49,7 +49,7 @@ export function checkDataFormat(dataDir: string): Result<void> {
     `The data in ${dataDir} is from Watercooler 0.4.0 or earlier, which this version can't read. ` +
       "Nothing was changed. To keep your settings, run " +
       '"watercooler settings export > office.yaml" with version 0.4.0. ' +
-      "Then move the folder away, set up the office with this version, " +
+      "Then move the folder away, set up the office with version 0.6.0, " +
       'and run "watercooler settings import office.yaml".',
   );
 }

@@ -36,7 +36,8 @@ function sentence(key: string, before: unknown, value: unknown, reader = READER)
 test("every audited LWW map has a sentence in both languages, without raw IDs or gaps", () => {
   assert.deepEqual(
     Object.keys(AUDIT_EVENTS).sort(),
-    ["action", ...logged.map(({ name }) => name)].sort(),
+    // The table "chosen-sensor" is gone, but the log can still contain its events.
+    ["action", "chosen-sensor", ...logged.map(({ name }) => name)].sort(),
   );
 
   for (const table of logged) {

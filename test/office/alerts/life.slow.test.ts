@@ -6,8 +6,6 @@ import { DAY_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { EPISODES_PER_ALERT_MAX, HISTORY_MAX } from "#office/alerts/history/episodes";
 import type { ResolvedAlertDocument } from "#office/alerts/schemas";
 import { episodeTable } from "#office/alerts/tables";
-import { settingsFeature } from "#office/settings/feature";
-import { settingsTable } from "#office/settings/tables";
 import { officeOf } from "../../integrations/alert-office.ts";
 import type { MemoryOffice, MemoryPi } from "../../support/memory-office.ts";
 
@@ -209,24 +207,4 @@ test("the history stays bounded, and survives the removal of the Pi that recorde
   await office.run(MINUTE_MS);
   assert.deepEqual(await readEverywhere(office, "resolved-alerts"), history);
   assert.equal(episodeTable.rows(pi.context.replica).length, HISTORY_MAX.critical);
-});
-
-test("the destinations of 0.5.0 keep receiving what they did", async (context) => {
-  const { nodes } = await officeOf(context, 1);
-  const [{ pi }] = nodes;
-  const rows = settingsTable.rows(pi.context.replica);
-  const { key } = rows.find((row) => row.key.endsWith(".events")) ?? assert.fail();
-
-  for (const [old, converted] of [
-    [["advice"], ["info"]],
-    [
-      ["alerts", "report"],
-      ["critical", "warning", "report"],
-    ],
-  ]) {
-    settingsTable.set(pi.context, key, { value: old });
-    pi.kill();
-    await pi.start();
-    assert.deepEqual(pi.use(settingsFeature).now.notifications[0]?.events, converted);
-  }
 });

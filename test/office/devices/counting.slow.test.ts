@@ -1,4 +1,4 @@
-// Which sensors count for a room: the setting, new thermometers, and the choices of 0.5.0.
+// Which sensors count for a room: the setting, and new thermometers.
 
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
@@ -9,7 +9,6 @@ import type { DeviceDetailsDocument } from "#office/devices/schemas";
 import { canBeRuledOut, withCounting } from "#office/devices/shared/counting";
 import type { HistoryDocument } from "#office/history/schemas";
 import type { ReadingDocument, RoomDocument } from "#office/rooms/schemas";
-import { chosenSensorTable } from "#office/upgrade/tables";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 
 const WALL = "28-000000000002";
@@ -141,49 +140,4 @@ test("a thermometer also waits if the room's first one is on another Pi", async 
 
   assert.deepEqual(await countingOf(`w1-${FRIDGE}`), { temperature: "unconfirmed" });
   assert.equal(await temperature(), 22);
-});
-
-test("a stored choice of 0.5.0 is converted once", async (context) => {
-  const sensors = { "board.air": 22, "board.pipe": 60, outside: 3 };
-  const { pi, setCounting, countingOf, restart } = await labWith(context, sensors);
-  chosenSensorTable.set(pi.context, { room: "lab", kind: "temperature" }, "board.air");
-
-  await restart();
-  assert.deepEqual(await countingOf("board"), { "pipe.temperature": false });
-  assert.deepEqual(await countingOf("outside"), { temperature: false });
-
-  await setCounting("outside", true);
-  await restart();
-  assert.equal(await countingOf("outside"), true);
-});
-
-test("a choice of 0.5.0 whose sensor has left the room rules out nothing", async (context) => {
-  const { pi, countingOf, restart } = await labWith(context, { wall: 22, moved: 20 });
-  await pi.call("PATCH /v1/devices/moved", { room: "hall" });
-
-  for (const sensor of ["moved", "removed"]) {
-    chosenSensorTable.set(pi.context, { room: "lab", kind: "temperature" }, sensor);
-    await restart();
-    assert.equal(await countingOf("wall"), undefined, sensor);
-  }
-});
-
-test("a choice in a file of 0.5.0 rules out the room's other sensors", async (context) => {
-  const { pi, countingOf } = await labWith(context, { unlisted: 3 });
-  const push = (name: string) => ({ platform: "push", name, node: "lab-pi" });
-  const importFile = () =>
-    pi.call<{ changed: boolean }>("PUT /v1/office-file", {
-      rooms: { lab: { sensors: { temperature: "wall" } } },
-      devices: { wall: push("Wall"), pipe: push("Pipe"), far: { ...push("Far"), room: "hall" } },
-    });
-
-  await importFile();
-  const settings = await Promise.all(["wall", "far", "pipe", "unlisted"].map(countingOf));
-  assert.deepEqual(settings, [
-    undefined,
-    undefined,
-    { temperature: false },
-    { temperature: false },
-  ]);
-  assert.equal((await importFile()).changed, false);
 });

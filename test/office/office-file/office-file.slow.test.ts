@@ -4,19 +4,17 @@ import test, { type TestContext } from "node:test";
 import { parse } from "yaml";
 import { mappingOf, type Values, valueAt, withValue } from "#base/settings/values";
 import { SECOND_MS } from "#base/time/time";
-import { keysAsWritten, RENAMED_KEYS, renameOldKeys } from "#config/renamed-keys";
 import { Refused } from "#feature/operation";
 import { changedFields } from "#mesh/protocol/crdt/remove-wins-map";
 import type { ImportedChange } from "#office/office-file/schemas";
 import { PROTECTIVE } from "../../support/default-rules.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
 
-/** "watercooler settings export" of version 0.4.0 printed this file. Don't edit it. */
 const EXPORTED: Values = parse(
-  readFileSync(new URL("./exported-by-0.4.0.yaml", import.meta.url), "utf8"),
+  readFileSync(new URL("./example-office.yaml", import.meta.url), "utf8"),
 );
 const SECRETS = {
-  "announce.facilities.url": "https://hooks.example/hush",
+  "notifications.facilities.url": "https://hooks.example/hush",
   "mqtt.password": "hush",
   "rooms.meeting-room.calendar": "https://calendar.example/hush.ics",
 };
@@ -26,41 +24,8 @@ const WITH_SECRETS = Object.entries(SECRETS).reduce(
 );
 const UNCHANGED = { changed: false, changes: [] };
 
-/** The same file, as this version exports it. */
-const WITH_NEW_KEYS = structuredClone(EXPORTED);
-renameOldKeys(WITH_NEW_KEYS);
-Object.assign(Object(WITH_NEW_KEYS.rules), PROTECTIVE);
-Object(WITH_NEW_KEYS.notifications).facilities.events = ["critical", "warning", "report"];
-delete Object(WITH_NEW_KEYS.rooms).lab.sensors;
-Object(valueAt(WITH_NEW_KEYS, ["devices", "board"])).counts_for_room = { temperature: false };
-
-/** For each renamed key, a value that the exported file does not have yet. */
-const NEW_VALUES: Record<keyof typeof RENAMED_KEYS, unknown> = {
-  advice: {
-    ...mappingOf(WITH_NEW_KEYS.rules),
-    dry: { kind: "humidity", below: 30, say: "Dry air." },
-  },
-  announce: { ...mappingOf(WITH_NEW_KEYS.notifications), broker: { to: "mqtt", topic: "news" } },
-  "notifications.*.gets": ["warning"],
-  "office.degrees": "F",
-  "office.quiet": "22:00-07:00",
-  "neighbours.probe": false,
-  "mqtt.outputs": "write",
-  "thermostat.usual": 22,
-  "thermostat.usual_cooling": 25,
-  "thermostat.saving": 15,
-  "thermostat.saving_cooling": 29,
-  "thermostat.head_start": "30min",
-  "thermostat.head_start_max": "3h",
-  "rooms.*.thermostat.usual": 19,
-  "rooms.*.thermostat.usual_cooling": 26,
-  "devices.*.longest_run": "3h",
-  "devices.*.shortest_run": "2min",
-  "devices.*.shortest_pause": "4min",
-  "devices.*.pi": "hall-pi",
-};
-/** The item of each section that takes the place of `*` in a renamed key. */
-const ITEMS: Values = { notifications: "facilities", rooms: "lab", devices: "heater" };
+/** An export also lists the rules that every office starts with. */
+const WITH_DEFAULTS = { ...EXPORTED, rules: { ...mappingOf(EXPORTED.rules), ...PROTECTIVE } };
 
 async function newOffice(context: TestContext) {
   const office = new MemoryOffice(context);
@@ -81,50 +46,16 @@ async function refusalOf(importing: Promise<unknown>) {
   return [error.status, ...(error.errors ?? []).map(({ place }) => place.join(".")).sort()];
 }
 
-test("a file of version 0.4.0 imports, and importing it again changes nothing", async (context) => {
+test("a whole office imports, and importing it again changes nothing", async (context) => {
   const { office, hall, importing, exported } = await newOffice(context);
   await importing(WITH_SECRETS);
   await office.run(5 * SECOND_MS);
-  assert.deepEqual(await exported(hall), { ...WITH_NEW_KEYS, comfort_range: {}, heartbeat: {} });
+  assert.deepEqual(await exported(hall), { ...WITH_DEFAULTS, comfort_range: {}, heartbeat: {} });
 
-  for (const file of [WITH_SECRETS, EXPORTED, WITH_NEW_KEYS]) {
+  for (const file of [WITH_SECRETS, EXPORTED, WITH_DEFAULTS]) {
     assert.deepEqual(await importing(file), UNCHANGED);
     assert.deepEqual(await importing(file, "?prune=yes"), UNCHANGED);
   }
-});
-
-test("each old key is imported as its new key, and a file with both is refused", async (context) => {
-  const { importing, exported } = await newOffice(context);
-  await importing(WITH_SECRETS);
-
-  for (const [key, value] of Object.entries(NEW_VALUES)) {
-    const [section = ""] = key.split(".");
-    const oldPath = key.replace("*", String(ITEMS[section])).split(".");
-    const newPath = [...oldPath.slice(0, -1), RENAMED_KEYS[key as keyof typeof RENAMED_KEYS]];
-    const before = await exported();
-    const expected = withValue(before, newPath, value);
-    assert.notDeepEqual(expected, before, key);
-
-    const withBoth = withValue(expected, oldPath, value);
-    assert.deepEqual(await refusalOf(importing(withBoth)), [422, oldPath.join(".")], key);
-
-    const withOldKey = withValue(withBoth, newPath, undefined);
-    await importing(withOldKey);
-    assert.deepEqual(await exported(), expected, key);
-    assert.deepEqual(keysAsWritten(withOldKey, newPath), oldPath, key);
-  }
-});
-
-test("old keys are renamed inside lists too, and errors still point to the key as written", () => {
-  const written = { announce: [{ to: "mqtt", gets: ["alerts"] }] };
-  const file = structuredClone(written);
-
-  assert.deepEqual(renameOldKeys(file), []);
-  assert.deepEqual(file, { notifications: [{ to: "mqtt", events: ["alerts"] }] });
-  assert.equal(
-    keysAsWritten(written, ["notifications", "0", "events"]).join("."),
-    "announce.0.gets",
-  );
 });
 
 test("an import into a new office lists every secret that is missing from the file", async (context) => {
@@ -162,7 +93,7 @@ test("a value of the wrong type is refused, wherever it is in the file", async (
   const { importing } = await newOffice(context);
   const files = [
     { rooms: "lab" },
-    { rooms: { lab: { thermostat: { mode: 1 }, sensors: { temperature: {} } } } },
+    { rooms: { lab: { thermostat: { mode: 1 } } } },
     { devices: { a: [], b: { platform: "push", node: { toString: 1 } } } },
     { notifications: 3 },
     { mqtt: [1] },
@@ -181,7 +112,7 @@ test("pruning removes what a section lacks, including a thermostat's mode", asyn
   const { rooms, devices } = await exported();
   assert.equal(valueAt(rooms, ["lab"]), undefined);
   assert.equal(mappingOf(rooms)["meeting-room"], undefined);
-  assert.deepEqual(devices, WITH_NEW_KEYS.devices);
+  assert.deepEqual(devices, EXPORTED.devices);
 });
 
 test("importing any single field of an export leaves all other fields unchanged", async (context) => {

@@ -3,8 +3,7 @@ import test, { type TestContext } from "node:test";
 import { SECOND_MS } from "#base/time/time";
 import { deviceTable } from "#office/devices/tables";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
-import { upgradeFeature } from "#office/upgrade/feature";
-import { MemoryOffice, type MemoryPi, OFFICE_FEATURES } from "../../support/memory-office.ts";
+import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 
 const RELAY = { platform: "relay", kind: "heating", min_run_time: "0s", min_off_time: "0s" };
 const FIRST = { ...RELAY, name: "first", pin: 17 };
@@ -85,54 +84,4 @@ test("a thermostat stays on for as long as its room has a heater", async (contex
   const third = deviceTable.change("third", { ...FIRST, name: "third", pi: pi.host.id });
   await pi.change([deviceTable.change("second"), third]);
   assert.deepEqual(await observe("third"), ["heat", "on"]);
-});
-
-/** Two Pis with data that hasn't been converted: the lab has a heater and a target, but no mode. */
-async function officeBeforeUpdate(context: TestContext) {
-  const features = OFFICE_FEATURES.filter((feature) => feature !== upgradeFeature);
-  const office = new MemoryOffice(context, { features });
-  const pi = await office.add("lab-pi", "lab", JSON.stringify({ actuators: [FIRST] }));
-  const latePi = await office.add("hall-pi", "hall");
-  await pi.call("PUT /v1/targets/lab/temperature", { value: 22 });
-  await office.run(20 * SECOND_MS);
-  await latePi.stop();
-
-  const updateFirstPi = async () => {
-    await pi.stop();
-    features.splice(0, features.length, ...OFFICE_FEATURES);
-    await pi.start();
-  };
-  const updateLatePi = async () => {
-    await office.run(20 * SECOND_MS);
-    await latePi.start();
-    assert.equal(await readMode(latePi), "heat");
-    await office.run(60 * SECOND_MS);
-  };
-  return { pi, latePi, updateFirstPi, updateLatePi };
-}
-
-async function readMode(pi: MemoryPi) {
-  return (await pi.call<ThermostatDocument>("GET /v1/thermostats/lab")).mode;
-}
-
-test("a Pi that is updated late doesn't turn a thermostat back on", async (context) => {
-  const { pi, latePi, updateFirstPi, updateLatePi } = await officeBeforeUpdate(context);
-  await updateFirstPi();
-  assert.equal(await readMode(pi), "heat");
-
-  await pi.call(THERMOSTAT, { mode: "off" });
-  await updateLatePi();
-  assert.deepEqual([await readMode(pi), await readMode(latePi)], ["off", "off"]);
-  assert.deepEqual(await pi.call("GET /v1/conflicts"), []);
-});
-
-test("a Pi that is updated late doesn't pass an old mode to a new heater", async (context) => {
-  const { pi, latePi, updateFirstPi, updateLatePi } = await officeBeforeUpdate(context);
-  deviceTable.set(pi.context, "first", undefined);
-  await updateFirstPi();
-
-  await pi.addDevices({ actuators: [SECOND] });
-  await updateLatePi();
-  assert.deepEqual([await readMode(pi), await readMode(latePi)], ["off", "off"]);
-  assert.deepEqual(await pi.call("GET /v1/conflicts"), []);
 });

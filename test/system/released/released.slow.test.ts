@@ -62,10 +62,10 @@ for (const version of readdirSync(RELEASES)) {
   });
 }
 
-// This office also has two rules, a fan and a failing BME280. Version 0.5.0 exported its settings
-// to the YAML file of the same name.
-test("the rules of version 0.5.0 still work, and its export still matches", async (context) => {
-  const saved = join(RELEASES, "../rules-0.5.0");
+// This office also has two rules, a fan and a failing BME280. Version 0.5.0 created it. Version
+// 0.6.0 converted it, and exported its settings to the YAML file of the same name.
+test("converted rules still work, and the export of 0.6.0 still matches", async (context) => {
+  const saved = join(RELEASES, "../rules-0.6.0");
   const pi = await startSaved(context, saved);
   await checkSavedOffice(pi);
 
@@ -97,9 +97,11 @@ const HEATED_ROOMS = ["lab", "hall", "den"];
 // - The hall had a target and the mode "off".
 // - The den had a heater, but neither a target nor a mode.
 // - The attic had a target, but no heater.
-test("a Pi takes over the heaters of version 0.5.0 without switching any relay", async (context) => {
+//
+// Version 0.6.0 was then started once, and converted the folder.
+test("a Pi takes over converted heaters without switching any relay", async (context) => {
   const data = join(folder(context), "data");
-  copyPrivately(join(RELEASES, "../heating-0.5.0"), data);
+  copyPrivately(join(RELEASES, "../heating-0.6.0"), data);
   const pi = await savedPi(data, HOUR_START_MS + 25 * SECOND_MS);
   context.after(() => pi.end("SIGKILL"));
   await pi.up();
@@ -149,13 +151,4 @@ test("a Pi takes over the heaters of version 0.5.0 without switching any relay",
     hall: 17,
     lab: 17,
   });
-
-  // The migration only runs once. The attic and the den now each get both a target and a heater,
-  // but the next start must not turn their thermostats on.
-  const heater = { platform: "simulated_switch", name: "Heater", kind: "heating", room: "attic" };
-  await pi.send("PUT", "/v1/devices/attic-heater", heater);
-  await pi.send("PUT", "/v1/targets/den/temperature", { value: 22 });
-  await pi.end("SIGKILL");
-  await pi.up();
-  assert.deepEqual(await readModes(), { lab: "heat", hall: "off", den: "off", attic: "off" });
 });

@@ -15,7 +15,6 @@ import {
 } from "#config/check";
 import { readFile } from "#config/load";
 import { officeFileSchema } from "#config/office-schema";
-import { keysAsWritten, renameOldKeys } from "#config/renamed-keys";
 import { deviceSchema } from "#firmware-bridge/catalogue";
 import { type ImportedChange, importResultSchema } from "#office/office-file/schemas";
 import type { Cli } from "../../cli.ts";
@@ -70,10 +69,7 @@ export function withLineNumbers(file: YamlFile, error: unknown): unknown {
   const { errors, message } = error;
   const placed = errors.map(({ place, detail }) => ({
     // When settings are patched, the Pi puts "setting" in front of the keys in an error's path.
-    keys: keysAsWritten(
-      file.value,
-      place[0] === "setting" && place.length > 1 ? place.slice(1) : place,
-    ),
+    keys: place[0] === "setting" && place.length > 1 ? place.slice(1) : place,
     message: detail,
   }));
   return fileError(file, placed.length > 0 ? placed : [{ keys: [], message }]);
@@ -129,12 +125,10 @@ function removeBlankKeys(file: YamlFile, values: Values): ConfigMistake[] {
  * so that the Pi can report them.
  */
 function findMistakenKeys(values: Values): string[] {
-  const copy = structuredClone(values);
-  renameOldKeys(copy);
   const listUnknown = (mistakes: readonly ConfigMistake[]) =>
     mistakes.filter(({ isUnknownKey }) => isUnknownKey).map(({ keys }) => keys.join("."));
 
-  const inDevices = Object.entries(mappingOf(copy.devices)).flatMap(([id, device]) => {
+  const inDevices = Object.entries(mappingOf(values.devices)).flatMap(([id, device]) => {
     if (device === null) return `devices.${id}`;
 
     // The file may give a password, but it isn't in the device's schema, and would count as
@@ -142,7 +136,7 @@ function findMistakenKeys(values: Values): string[] {
     const { password: _, ...settings } = mappingOf(device);
     return listUnknown(findProblems(deviceSchema, settings)).map((key) => `devices.${id}.${key}`);
   });
-  return [...listUnknown(findProblems(officeFileSchema, copy)), ...inDevices];
+  return [...listUnknown(findProblems(officeFileSchema, values)), ...inDevices];
 }
 
 function fileError(file: YamlFile, problems: readonly ConfigMistake[]): ExitError {

@@ -44,7 +44,7 @@ export function changesToDeleteUnusedModes(changes: readonly Change[], replica: 
 }
 
 /** Returns the heaters and coolers that each room will have once these changes are stored. */
-export function predictEquipment(
+function predictEquipment(
   changes: readonly Change[],
   replica: Replica,
 ): ReadonlyMap<string, Equipment> {

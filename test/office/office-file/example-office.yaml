@@ -1,6 +1,6 @@
 access:
   visitors: view
-advice:
+rules:
   cold:
     below: 17
     for: 10min
@@ -17,12 +17,13 @@ advice:
     hysteresis: 100
     kind: co2
     say: Open a window.
-announce:
+notifications:
   broker:
     to: mqtt
   facilities:
-    gets:
-      - alerts
+    events:
+      - critical
+      - warning
       - report
     to: webhook
     url: (set https://hooks.example)
@@ -32,44 +33,46 @@ chat: {}
 devices:
   air:
     name: Air
-    pi: hall-pi
+    node: hall-pi
     platform: push
     room: meeting-room
   board:
     address: 118
+    counts_for_room:
+      temperature: false
     name: Board
-    pi: lab-pi
+    node: lab-pi
     platform: bme280
   cooler:
     kind: cooling
     name: Cooler
-    pi: hall-pi
+    node: hall-pi
     platform: simulated_switch
   door:
     kind: contact
     name: Door
-    pi: hall-pi
+    node: hall-pi
     pin: 17
     platform: gpio
     pull: up
   fan:
     kind: ventilation
     name: Fan
-    pi: hall-pi
+    node: hall-pi
     platform: simulated_switch
     room: meeting-room
   heater:
     address: 127.0.0.1:9
     kind: heating
-    longest_run: 2h
+    max_run_time: 2h
     name: Heater
-    pi: lab-pi
+    node: lab-pi
     platform: tasmota
   lab-climate:
     name: Lab climate
     offsets:
       temperature: -0.5
-    pi: lab-pi
+    node: lab-pi
     platform: push
     temperature:
       filters:
@@ -93,12 +96,10 @@ rooms:
     floor: "1"
     thermostat:
       mode: "off"
-      usual_cooling: 25
+      comfort_cooling: 25
   lab:
     building: North
     floor: "2"
-    sensors:
-      temperature: lab-climate
     thermostat:
       hours:
         friday: 07:00-15:00
@@ -109,13 +110,13 @@ rooms:
         tuesday: 07:00-15:00
         wednesday: 07:00-15:00
       mode: heat
-      usual: 20.5
+      comfort: 20.5
   meeting-room:
     calendar: (set)
     floor: "1"
     name: Sala de reuniões
   store: {}
 thermostat:
-  head_start: 45min
+  early_start: 45min
 updates: {}
 week: {}

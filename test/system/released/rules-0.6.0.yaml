@@ -1,23 +1,25 @@
 access: {}
 calendars: {}
 chat: {}
+comfort_range: {}
 devices:
   box:
     name: Box
-    pi: lab-pi
+    node: lab-pi
     platform: push
     room: lab
   climate:
     name: Climate
-    pi: lab-pi
+    node: lab-pi
     platform: bme280
     room: hall
   fan:
     kind: ventilation
     name: Fan
-    pi: lab-pi
+    node: lab-pi
     platform: simulated_switch
     room: lab
+heartbeat: {}
 history: {}
 influx: {}
 mqtt: {}
@@ -34,6 +36,28 @@ rules:
     kind: co2
     room: lab
     switch: ventilation
+  frost:
+    below: 5
+    each_sensor: true
+    for: 2min
+    hysteresis: 1
+    kind: temperature
+    say: There is a risk of frost.
+    severity: critical
+  leak:
+    above: 0
+    each_sensor: true
+    kind: leak
+    say: There is a water leak.
+    severity: critical
+  overheating:
+    above: 38
+    each_sensor: true
+    for: 2min
+    hysteresis: 1
+    kind: temperature
+    say: The room is overheating.
+    severity: critical
   stuffy:
     above: 1000
     kind: co2
