@@ -30,7 +30,6 @@ const FIELDS = [
   "role",
   "expires_at",
   "created_by",
-  "devices",
   "hosts",
   "mac",
 ];
@@ -43,12 +42,11 @@ class OfficeData {
 
   constructor(private readonly olivia: Administrator) {}
 
-  /** Uses the names that the commands have in version 0.5.0. */
   async setUp(pi: Container): Promise<void> {
-    await this.command(pi, "device add push --name Box --room lab");
+    await this.command(pi, "devices add push --name Box --room lab");
     await this.command(pi, "settings set presence.away_after 20min");
-    await this.command(pi, "target lab temperature 21.5 --create");
-    const created = await this.command(pi, "token create Sender --role push --json 2>/dev/null");
+    await this.command(pi, "targets set lab 21.5");
+    const created = await this.command(pi, "tokens add Sender --role push --json 2>/dev/null");
     this.secret = JSON.parse(created).token;
 
     await this.push(pi, 19.5);
@@ -98,8 +96,7 @@ class OfficeData {
     const lists = await Promise.all(
       LISTS.map((name) => this.olivia.ask<object[]>(pi, "GET", `/v1/${name}`)),
     );
-    // Version 0.5.0 calls a person's hosts "devices".
-    const format = (row: object) => JSON.stringify(row, FIELDS).replace('"devices":', '"hosts":');
+    const format = (row: object) => JSON.stringify(row, FIELDS);
     return lists.map((rows) => rows.map(format).sort());
   }
 }
@@ -170,8 +167,7 @@ test("an office on the previous release updates without losing data", { skip }, 
 
       await olivia.startUpdate(lab, OURS);
       await waitFor(lab, "the end of the rollout", async () =>
-        // The field is missing while this Pi still runs version 0.5.0.
-        (await updates())?.nodes?.every(
+        (await updates())?.nodes.every(
           ({ version, state }) => version === OURS && state === "current",
         ),
       );

@@ -32,9 +32,9 @@ export function paste(pi: Container, line: string | undefined): Promise<string> 
   return pi.shell("runuser --login olivia --command '. /srv/pasted'");
 }
 
-/** Returns undefined while the service does not answer. Version 0.5.0 only has the second path. */
-export async function selfOf({ url }: Container): Promise<SelfDocument | undefined> {
-  return (await get<SelfDocument>(`${url}/v1/nodes/self/status`)) ?? get(`${url}/v1/node`);
+/** Returns undefined while the service does not answer. */
+export function selfOf({ url }: Container): Promise<SelfDocument | undefined> {
+  return get<SelfDocument>(`${url}/v1/nodes/self/status`);
 }
 
 /** Waits until each of these Pis sees all of them online, with this version. */
