@@ -46,7 +46,7 @@ export const PAST_COLUMNS = [
     name: "time",
     type: "time",
     sql: convertTime("@time"),
-    description: "The start of the row in UTC, such as 2026-11-21 08:00:00Z.",
+    description: "The start of the row in UTC, such as 2026-11-21 08:00:00Z. It has no T.",
   },
   {
     name: "day",
@@ -121,6 +121,9 @@ export function describeKind(kind: Kind) {
 
 function describeValue(kind: Kind): string {
   if (kind === "energy") return "The value is a meter's running total, so add up its increases.";
+  if (kind === "motion") {
+    return `The value is the share of the time with motion. For a room's use, run "watercooler report".`;
+  }
   if (!isBooleanKind(kind)) return "";
 
   const state = kind === "contact" ? "closed" : "true";
