@@ -125,10 +125,12 @@ function removeBlankKeys(file: YamlFile, values: Values): ConfigMistake[] {
  * so that the Pi can report them.
  */
 function findMistakenKeys(values: Values): string[] {
+  // Checking removes the unknown keys, so it must work on a copy.
+  const copy = structuredClone(values);
   const listUnknown = (mistakes: readonly ConfigMistake[]) =>
     mistakes.filter(({ isUnknownKey }) => isUnknownKey).map(({ keys }) => keys.join("."));
 
-  const inDevices = Object.entries(mappingOf(values.devices)).flatMap(([id, device]) => {
+  const inDevices = Object.entries(mappingOf(copy.devices)).flatMap(([id, device]) => {
     if (device === null) return `devices.${id}`;
 
     // The file may give a password, but it isn't in the device's schema, and would count as
@@ -136,7 +138,7 @@ function findMistakenKeys(values: Values): string[] {
     const { password: _, ...settings } = mappingOf(device);
     return listUnknown(findProblems(deviceSchema, settings)).map((key) => `devices.${id}.${key}`);
   });
-  return [...listUnknown(findProblems(officeFileSchema, values)), ...inDevices];
+  return [...listUnknown(findProblems(officeFileSchema, copy)), ...inDevices];
 }
 
 function fileError(file: YamlFile, problems: readonly ConfigMistake[]): ExitError {
