@@ -74,7 +74,8 @@ export function ReportView({ office, period, floor }: Props) {
   const isCurrentPeriod = shownPeriod?.name === newest?.name;
 
   const titleOf = useMemo(() => periodTitles(formats), [formats]);
-  const since = useRead<HistorySpaceDocument>("/v1/history/space").data?.since;
+  const space = useRead<HistorySpaceDocument>("/v1/history/space");
+  const since = space.data?.since;
   const periods = useMemo(() => {
     const listed = new Map<string, string>();
     const listFrom = (first: ReportPeriod | undefined, direction: "previous" | "next") => {
@@ -168,6 +169,7 @@ export function ReportView({ office, period, floor }: Props) {
       </div>
       {!report && !read.failure && <Loading text={tReport("firstIsSlow")} />}
       <ReadFailure read={read} what="report" />
+      {report?.complete && <ReadFailure read={space} what="history" />}
       {report?.complete === false && <CatchUpNotice />}
       {body}
     </article>
