@@ -89,10 +89,10 @@ test("the everyday commands work with a real node, and Ctrl-C stops it cleanly",
   // Don't use `ask`, which expects an empty stderr, because a busy Pi reports its progress there.
   const report = async (...args: string[]) =>
     (await run(["report", "--node", api, ...args])).stdout;
-  // The report is empty, because the room didn't exist last week.
+  // The report is empty, because the room didn't exist last week. So it has used no limits.
   const summary = textPattern("findings", "summary", { first: /\d{4}-.*/ });
   const noData = textPattern("findings", "noData");
-  const empty = pattern`^${summary}[^]*${noData}[^]*\nAll rooms[^]*WARM is the time above 77 °F`;
+  const empty = pattern`^${summary}[^]*${noData}[^]*\nAll rooms[^]*outside the comfort range\.\nDATA`;
   assert.match(await report(), empty);
   assert.match(await report("--csv"), /^period,level,.*\r\n"20\d\d-W\d\d","office",,,,,,/);
 
