@@ -8,7 +8,7 @@
 import type { NodeId } from "#base/id";
 import type { Kind } from "#base/readings/kind";
 import { freshMs } from "#base/readings/validity";
-import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { combinedValue, countingGroups, type RoomRule } from "../rooms/room-rule.ts";
 import type { ExcludedSpans } from "./exclusions/excluded-spans.ts";
 import { type Bucket, toSteps } from "./storage/bucket.ts";
@@ -284,12 +284,16 @@ function computeFigures(axis: Axis, runs: readonly SensorRun[]): Figures {
 
 /** Returns the unbroken periods in which a run has a valid reading, on this node's clock. */
 function listValidPeriods(run: SensorRun) {
+  // An hour that was imported from an export counts the seconds that it covers, not its readings.
+  const countsSeconds = run.holdMs === 0 && run.lengthMs === HOUR_MS;
+
   const periods: { readonly fromMs: Millis; toMs: Millis }[] = [];
   for (let index = 0; index < run.buckets.length; index++) {
-    const { atMs } = run.buckets.get(index);
+    const { atMs, count } = run.buckets.get(index);
     const fromMs = atMs + run.shiftMs;
+    const endMs = countsSeconds ? fromMs + count * SECOND_MS : Infinity;
     // A reading counts even if its device failed in the same moment.
-    const toMs = Math.max(fromMs + 1, validUntilMs(run, atMs));
+    const toMs = Math.max(fromMs + 1, Math.min(endMs, validUntilMs(run, atMs)));
 
     const last = periods.at(-1);
     if (last !== undefined && fromMs <= last.toMs) last.toMs = toMs;
