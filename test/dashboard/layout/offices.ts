@@ -94,8 +94,8 @@ export async function serveOffice(context: TestContext, state: OfficeState) {
   const prepare = async (page: Page) => {
     await page.clock.setSystemTime(wallMs());
     await serveReports(page, [reportOf(names)]);
-    // The real file waits for a report, which can't advance while time stands still.
-    await page.route("**/v1/report?*", (route) =>
+    // The real CSV files are computed in steps, which can't advance while time stands still.
+    await page.route(/\/v1\/(report|history)/, (route) =>
       route.request().headers().accept === "text/csv"
         ? route.fulfill({ body: "room\n" })
         : route.fallback(),
