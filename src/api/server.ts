@@ -88,7 +88,7 @@ export class ApiServer implements Service {
 
   /** Opens all listeners. If a port is unavailable, it rejects with a line that says what to do. */
   async start(): Promise<void> {
-    const { options, ownNames, limits, sockets } = this;
+    const { options, ownNames, limits } = this;
     const { listen, secure } = options;
     // An empty `listen` address turns HTTP off, and `secure` holds the settings for HTTPS.
     if (listen === "" && secure === undefined) return;
@@ -98,15 +98,10 @@ export class ApiServer implements Service {
     try {
       await app.prepare();
       if (listen !== "") {
-        this.httpAddress = await this.open(
-          createHttpServer(sockets, limits),
-          listen,
-          app,
-          "api.listen",
-        );
+        this.httpAddress = await this.open(createHttpServer(limits), listen, app, "api.listen");
       }
       if (secure !== undefined) {
-        const server = createHttpsServer(secure, sockets, limits);
+        const server = createHttpsServer(secure, limits);
         this.httpsAddress = await this.open(server, secure.listen, app, "api.https.listen");
       }
       await this.openRootSocket(app);
@@ -155,8 +150,8 @@ export class ApiServer implements Service {
 
     const { port } = splitListen(this.httpAddress ?? this.httpsAddress ?? "");
     const path = rootSocket(dataDir, port);
-    const server = createRootServer(this.sockets);
-    attach(server, app);
+    const server = createRootServer();
+    attach(server, app, this.sockets);
 
     try {
       // Replaces the file of an earlier run.
@@ -176,7 +171,7 @@ export class ApiServer implements Service {
     const { shortPort: port, listen, context } = this.options;
     if (port === undefined || listen === "") return;
 
-    const server = createHttpServer(this.sockets, this.limits);
+    const server = createHttpServer(this.limits);
     const address = addressOf(splitListen(listen).host, port);
     try {
       this.shortPortAddress = await this.open(server, address, app, "api.listen");
@@ -194,7 +189,7 @@ export class ApiServer implements Service {
     app: ApiApp,
     setting: string,
   ): Promise<Address> {
-    attach(server, app);
+    attach(server, app, this.sockets);
     const bound = await listenAt(server, listen, setting);
     this.servers.push(server);
     server.on("error", (error) => {
@@ -241,20 +236,15 @@ const SERVER_OPTIONS = {
   requireHostHeader: false,
 };
 
-function createHttpServer(sockets: Set<Socket>, limits: ClientLimits): Server {
-  return limitConnections(createServer(SERVER_OPTIONS), sockets, (socket) => {
-    if (limits.countConnection(socket)) return true;
+function createHttpServer(limits: ClientLimits): Server {
+  return limitConnections(createServer(SERVER_OPTIONS), (socket) => {
+    if (limits.countConnection(socket)) return;
     socket.on("error", () => {});
     closeWithProblem(socket, 429, TOO_MANY_CONNECTIONS);
-    return false;
   });
 }
 
-function createHttpsServer(
-  secure: HttpsListener,
-  sockets: Set<Socket>,
-  limits: ClientLimits,
-): Server {
+function createHttpsServer(secure: HttpsListener, limits: ClientLimits): Server {
   const handshakeTimeout = HEADERS_MS_MAX;
   const server = createSecureServer({ ...SERVER_OPTIONS, ...secure.credentials, handshakeTimeout });
   // Look at the first bytes before starting TLS, so that a plain HTTP client gets a helpful error.
@@ -270,45 +260,34 @@ function createHttpsServer(
     }),
   );
 
-  return limitConnections(server, sockets, (socket) => {
-    if (limits.countHandshake(socket) && limits.countConnection(socket)) return true;
+  return limitConnections(server, (socket) => {
+    if (limits.countHandshake(socket) && limits.countConnection(socket)) return;
     // We can't send an error message without the TLS handshake that we are refusing.
     socket.destroy();
-    return false;
   });
 }
 
-function limitConnections(
-  server: Server,
-  sockets: Set<Socket>,
-  admit: (socket: Socket) => boolean,
-): Server {
+function limitConnections(server: Server, refuseIfOverLimit: (socket: Socket) => void): Server {
   // Clients on the network and clients on this machine each have their own quota.
   server.maxConnections = 2 * CONNECTIONS_MAX;
   server.timeout = SOCKET_IDLE_MS_MAX;
-  server.on("connection", (socket) => {
-    if (admit(socket)) track(sockets, socket);
-  });
+  server.on("connection", refuseIfOverLimit);
   return server;
-}
-
-function track(sockets: Set<Socket>, socket: Socket): void {
-  sockets.add(socket);
-  socket.on("close", () => sockets.delete(socket));
 }
 
 /** Creates the server for the socket file. Its requests count as root's, and aren't limited. */
-function createRootServer(sockets: Set<Socket>): Server {
-  const server = createServer(SERVER_OPTIONS);
-  server.on("connection", (socket) => {
-    markAsRoot(socket);
-    track(sockets, socket);
-  });
-  return server;
+function createRootServer(): Server {
+  return createServer(SERVER_OPTIONS).on("connection", markAsRoot);
 }
 
 /** Fastify listens at one address only, so each of our servers passes its requests on to it. */
-function attach(server: Server, { fastify }: ApiApp): void {
+function attach(server: Server, { fastify }: ApiApp, sockets: Set<Socket>): void {
+  // Remember the open connections, so that `stop` can end them.
+  server.on("connection", (socket) => {
+    sockets.add(socket);
+    socket.on("close", () => sockets.delete(socket));
+  });
+
   handleRequests(server, {
     onRequest(request, response) {
       // A stopping Pi has already closed its live sockets. If it still answered on connections that
