@@ -218,7 +218,7 @@ async function createNode(config: Config, ports: RunPorts, data: NodeData, opene
   const network = context.use(networkFeature);
   const working = () => (mesh.isForgotten ? [] : workingParts(context));
   const isInHealthCheck = () =>
-    context.use(updatesFeature).updates.status?.health_check?.version === ports.version;
+    context.use(updatesFeature).status?.health_check?.version === ports.version;
   const setupLink = () => context.use(accessFeature).setup.link();
   return {
     services,

@@ -1,10 +1,9 @@
-// Builds the changes that resume and cancel updates, and restart Pis.
+// Builds the changes that resume and cancel updates.
 
 import type { Change } from "#base/change";
 import type { NodeId } from "#base/id";
 import { ONLY } from "#mesh/tables/keys";
-import { restartTable } from "../nodes/restarts.ts";
-import type { PiUpdateDocument, UpdatesDocument } from "./schemas.ts";
+import type { UpdatesDocument } from "./schemas.ts";
 import { cancelTable, skipTable, updateTable } from "./tables.ts";
 
 /** Returns the changes that resume a rollout by skipping the Pis that stopped it, if any did. */
@@ -23,13 +22,4 @@ export function cancelChanges(updates: UpdatesDocument, version: string): Change
   // A change without a value deletes the administrator's choice of version.
   if (wasStartedByAdministrator) changes.push(updateTable.change(ONLY));
   return changes;
-}
-
-/**
- * Returns a change that reboots a Pi, or undefined if the Pi has no updater to do that, in which
- * case `boot` is null. `boot` identifies the Pi's current run, so the request no longer applies
- * once the Pi has restarted.
- */
-export function restartChange({ id, boot }: Pick<PiUpdateDocument, "id" | "boot">) {
-  return boot === null ? undefined : restartTable.change(id as NodeId, { boot });
 }

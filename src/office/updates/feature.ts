@@ -10,20 +10,17 @@
 // healthy, or until an administrator resumes the rollout without it.
 
 import type { Feature } from "#feature/feature";
-import { type RunningUpdates, updateOperations } from "./operations.ts";
+import { updateOperations } from "./operations.ts";
 import * as schemas from "./schemas.ts";
 import { cancelTable, skipTable, updateTable } from "./tables.ts";
 import { Updates } from "./updates.ts";
-import { updateProblems, updatesDocument } from "./views.ts";
+import { updateProblems } from "./views.ts";
 
-export const updatesFeature: Feature<RunningUpdates> = {
+export const updatesFeature: Feature<Updates> = {
   tag: "Pis",
   tables: [updateTable, cancelTable, skipTable],
   schemas,
   operations: updateOperations,
-  problems: ({ updates }) => updateProblems(updates),
-  create(context) {
-    const updates = context.run(new Updates(context));
-    return { updates, document: () => updatesDocument(updates) };
-  },
+  problems: updateProblems,
+  create: (context) => context.run(new Updates(context)),
 };

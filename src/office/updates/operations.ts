@@ -9,26 +9,21 @@ import { type Operation, operation, Refused } from "#feature/operation";
 import { ONLY } from "#mesh/tables/keys";
 import { nodesFeature } from "../nodes/feature.ts";
 import { knownNode, NO_SUCH_NODE, nodeParams } from "../nodes/operations.ts";
-import { cancelChanges, restartChange, resumeChanges } from "./changes.ts";
-import { rolloutBody, type UpdatesDocument, updatesSchema } from "./schemas.ts";
+import { restartTable } from "../nodes/restarts.ts";
+import { cancelChanges, resumeChanges } from "./changes.ts";
+import { rolloutBody, updatesSchema } from "./schemas.ts";
 import { rolloutVersion } from "./shared/rollout-version.ts";
 import { updateTable } from "./tables.ts";
 import type { Updates } from "./updates.ts";
-import { withoutLogs } from "./views.ts";
+import { updatesDocument, withoutLogs } from "./views.ts";
 
-export interface RunningUpdates {
-  readonly updates: Updates;
-  /** Returns the state of updates, including the logs, which only administrators may see. */
-  document(): UpdatesDocument;
-}
-
-export const updateOperations: readonly Operation<RunningUpdates>[] = [
+export const updateOperations: readonly Operation<Updates>[] = [
   operation({
     at: "GET /v1/updates",
     summary: "Get the status of the rollout and the progress of each Pi",
     returns: updatesSchema,
-    run: ({ caller }, running) => {
-      const document = running.document();
+    run: ({ caller }, updates) => {
+      const document = updatesDocument(updates);
       return meets(caller, "admin") ? document : withoutLogs(document);
     },
   }),
@@ -39,12 +34,12 @@ export const updateOperations: readonly Operation<RunningUpdates>[] = [
     body: rolloutBody,
     returns: updatesSchema,
     answers: { 202: "The rollout has started." },
-    run: async ({ body, caller, context: { random } }, running) => {
+    run: async ({ body, caller, context: { random } }, updates) => {
       await caller.change([
         // The table has only one row. A new `round` ID marks this as a new attempt at the version.
         updateTable.change(ONLY, { version: body.version, round: newId("update", random) }),
       ]);
-      return running.document();
+      return updatesDocument(updates);
     },
   }),
   operation({
@@ -53,14 +48,14 @@ export const updateOperations: readonly Operation<RunningUpdates>[] = [
     needs: "admin",
     returns: updatesSchema,
     answers: { 202: "The rollout has resumed.", 409: "The rollout hasn't been stopped." },
-    run: async ({ caller }, running) => {
-      const changes = resumeChanges(running.document());
+    run: async ({ caller }, updates) => {
+      const changes = resumeChanges(updatesDocument(updates));
       if (changes.length === 0) {
         throw new Refused(409, refusal("rollout-not-stopped"));
       }
 
       await caller.change(changes);
-      return running.document();
+      return updatesDocument(updates);
     },
   }),
   operation({
@@ -71,8 +66,8 @@ export const updateOperations: readonly Operation<RunningUpdates>[] = [
       204: "The rollout was cancelled. Pis that already have the new version keep it.",
       404: "There is no rollout.",
     },
-    run: ({ caller }, running) => {
-      const document = running.document();
+    run: ({ caller }, updates) => {
+      const document = updatesDocument(updates);
       const version = rolloutVersion(document);
       if (version === null) throw new Refused(404, refusal("no-rollout"));
 
@@ -89,16 +84,14 @@ export const updateOperations: readonly Operation<RunningUpdates>[] = [
       404: NO_SUCH_NODE,
       409: "Watercooler wasn't installed from the package on this Pi, so it can't restart the Pi.",
     },
-    run: ({ params, caller, context }, { updates }) => {
+    run: ({ params, caller, context }, updates) => {
       const { id, name } = knownNode(params.node, context.use(nodesFeature));
       // The request names the Pi's current boot, so that the Pi only restarts once. A Pi that
-      // wasn't installed from the package reports no boot, and we then get no change.
-      const change = restartChange({ id, boot: updates.reportOf(id)?.boot ?? null });
-      if (change === undefined) {
-        throw new Refused(409, refusal("restart-unsupported", { name }));
-      }
+      // wasn't installed from the package reports no boot.
+      const boot = updates.reportOf(id)?.boot;
+      if (boot === undefined) throw new Refused(409, refusal("restart-unsupported", { name }));
 
-      return caller.change([change]);
+      return caller.change([restartTable.change(id, { boot })]);
     },
   }),
 ];

@@ -9,6 +9,7 @@
 // - A release is called ripe once it is old enough to be installed automatically.
 
 import * as v from "valibot";
+import { parseJson } from "#base/text/json";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { localTime, type Week, workingPeriod } from "#base/time/week";
 import {
@@ -53,11 +54,8 @@ const STEP_FOR_OUTCOME = {
 
 /** Parses the updater's `status.json`. Returns undefined if it is invalid. */
 export function parseStatus(text: string): UpdaterStatus | undefined {
-  try {
-    return v.parse(updaterStatusSchema, JSON.parse(text));
-  } catch {
-    return undefined;
-  }
+  const parsed = v.safeParse(updaterStatusSchema, parseJson(text));
+  return parsed.success ? parsed.output : undefined;
 }
 
 /**

@@ -182,7 +182,7 @@ test("an update source that keeps failing raises an alert while updates are auto
 
 test("a stuck Pi can't choose the version, and only delays a rollout until it is resumed", async (context) => {
   const { first, run, start, resume, requests, alerts, shown } = await threePis(context);
-  first.use(updatesFeature).updates.stop();
+  first.use(updatesFeature).stop();
   const report = { boot: "a", hasSource: 1, needsRestart: 0, newest: "99.0", isRipe: 1 };
   updaterTable.set(first.context, ONLY, report);
   await run(TURN_MS);
