@@ -16,7 +16,7 @@ export function accessFacts({ use }: FeatureContext): AccessFacts {
   return {
     callerOf: (sender) => use(accessFeature).callerOf(sender),
     // An address is near if it is on one of this Pi's networks, and not behind a router.
-    isNear: (ip) => use(networkFeature).isNear(ip),
+    isNear: (ip) => use(networkFeature).office.isNear(ip),
     // A further network is behind a router, and is listed in `access.networks`. A large one, such
     // as 10.0.0.0/8, can also cover our own LAN. Exclude that part, because requests from guests
     // and from the Internet can arrive with our router's address.

@@ -71,10 +71,13 @@ const UNKNOWN = "There is no administrator with this ID.";
 const TOO_EASY = "The password is too easy to guess.";
 const NAME_TAKEN = "Another administrator already has this name.";
 
-export const administratorOperations: readonly Operation<{
-  passwords: PasswordChecks;
-  failedSignIns: FailedSignIns;
-}>[] = [
+/** The parts of the running feature that an operation needs to check a password. */
+export interface SignInServices {
+  readonly passwords: PasswordChecks;
+  readonly failedSignIns: FailedSignIns;
+}
+
+export const administratorOperations: readonly Operation<SignInServices>[] = [
   operation({
     at: "GET /v1/administrators",
     summary: "List administrators",

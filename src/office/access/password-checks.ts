@@ -6,6 +6,7 @@
 
 import { refusal } from "#base/problems/refusals";
 import { setNewest } from "#base/set-newest";
+import { pause } from "#base/time/deadline";
 import { SECOND_MS } from "#base/time/time";
 import { TokenBucket } from "#base/token-bucket";
 import type { RequestSender } from "#feature/caller";
@@ -118,8 +119,7 @@ export class PasswordChecks {
     if (!sender.attempts.take(1, clock.monotonicMs())) throw tooManyAttempts();
 
     if (!this.attemptsFor(name).take(1, clock.monotonicMs())) {
-      const pause = () => new Promise<void>((done) => timers.set(SLOW_ATTEMPT_MS, done));
-      await this.slowLane.run(sender, pause);
+      await this.slowLane.run(sender, () => pause(timers, SLOW_ATTEMPT_MS));
     }
 
     const found = await this.hashing.run(sender, async () => {

@@ -155,6 +155,7 @@ export const setupBody = v.pipe(
   }),
   v.examples([{ code: "0".repeat(32), name: "Nora", password: EXAMPLE_PASSWORD }]),
 );
+export type SetupRequest = v.InferOutput<typeof setupBody>;
 
 export const signInBody = v.pipe(
   v.strictObject({

@@ -12,11 +12,10 @@ import type { FeatureContext } from "#feature/feature";
 import { described, instant, list, textParameter } from "#feature/fields";
 import { type Operation, operation, orRefuse, Refused } from "#feature/operation";
 import { ofTables } from "#mesh/tables/cached";
+import type { SignInServices } from "./administrators.ts";
 import { currentAdministrators, findAdministratorsByName } from "./administrators.ts";
-import type { FailedSignIns } from "./audit/failed-sign-ins.ts";
 import { recordAction } from "./audit/write.ts";
 import { newBearer, officeNowMs, sha256Of } from "./credentials.ts";
-import type { PasswordChecks } from "./password-checks.ts";
 import {
   EXAMPLE_ID,
   type NewSessionDocument,
@@ -110,9 +109,8 @@ export function startSession(
  * the same one. If none is free, it returns the slot of the oldest session.
  */
 function chooseSlot(context: FeatureContext, administrator: string): number {
-  const nowMs = officeNowMs(context);
-  const taken = storedSessions(context.replica)
-    .filter((session) => session.administrator === administrator && session.expiresMs > nowMs)
+  const taken = listSessions(context)
+    .filter((session) => session.administrator === administrator)
     .sort((left, right) => left.createdMs - right.createdMs)
     .map(({ slot }) => slot);
   const free = [...Array(SESSION_SLOTS).keys()].filter((slot) => !taken.includes(slot));
@@ -129,10 +127,7 @@ const params = v.object({
 });
 const UNKNOWN = "There is no active session with this ID.";
 
-export const sessionOperations: readonly Operation<{
-  passwords: PasswordChecks;
-  failedSignIns: FailedSignIns;
-}>[] = [
+export const sessionOperations: readonly Operation<SignInServices>[] = [
   operation({
     at: "POST /v1/sessions",
     summary: "Sign in with a name and password",

@@ -15,7 +15,7 @@ import { administratorCreation } from "./administrators.ts";
 import { prepareChanges, storeChanges } from "./changes.ts";
 import { creationBy, newId, sha256Of } from "./credentials.ts";
 import type { PasswordChecks } from "./password-checks.ts";
-import type { NewSessionDocument } from "./schemas.ts";
+import type { NewSessionDocument, SetupRequest } from "./schemas.ts";
 import { SESSION_MS, startSession } from "./sessions.ts";
 import { administratorTable, passwordTable } from "./tables.ts";
 
@@ -40,16 +40,7 @@ export class FirstSetup implements Service {
   }
 
   /** Creates the first administrator and signs them in. Throws `Refused` with 403. */
-  async complete(
-    request: {
-      readonly code: string;
-      readonly name: string;
-      readonly password: string;
-      readonly visitors?: string;
-      readonly people_and_hosts?: string;
-    },
-    address: string | undefined,
-  ): Promise<NewSessionDocument> {
+  async complete(request: SetupRequest, address: string | undefined): Promise<NewSessionDocument> {
     const { context } = this;
     const { name } = request;
     this.checkCode(request.code);

@@ -112,15 +112,10 @@ export class Network {
     return [...withPi, ...listed];
   }
 
-  /** Whether an address is in an office network that this Pi is directly connected to. */
-  isNear(ip: string): Promise<boolean> {
-    return this.office.isNear(ip);
-  }
-
   /** Whether any working Pi is in the network of an address. */
   async hasPiNear(ip: string): Promise<boolean> {
     const subnets = new Coverage(this.context).subnetsWithPi();
-    return subnets.some((subnet) => isInSubnet(ip, subnet)) || (await this.isNear(ip));
+    return subnets.some((subnet) => isInSubnet(ip, subnet)) || (await this.office.isNear(ip));
   }
 
   /** Whether several hosts use a MAC address, so that nobody can register it. */

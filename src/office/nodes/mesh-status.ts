@@ -6,11 +6,10 @@ import { type NodeId, shortId } from "#base/id";
 import { type Fault, fault } from "#base/problems/fault";
 import type { Metric, Service } from "#base/service";
 import { counter, gauge, samplesBy } from "#base/service";
-import type { Millis } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
 import type { Agreement } from "./agreement.ts";
-import type { Arrivals } from "./node-views.ts";
-import { nodeName, nodeViews } from "./node-views.ts";
+import type { NodeView } from "./node-views.ts";
+import { nodeName } from "./node-views.ts";
 import { clockFaults } from "./office-clock.ts";
 import type { MeshDocument } from "./schemas.ts";
 
@@ -35,11 +34,7 @@ const COUNTERS: readonly (readonly [name: string, label: string, help: string])[
 export class MeshStatus implements Service {
   constructor(
     private readonly context: FeatureContext,
-    /**
-     * Returns the order in which Pis joined, which decides who gets a name that several of them
-     * use.
-     */
-    private readonly arrivals: () => Arrivals,
+    private readonly nodes: () => readonly NodeView[],
     private readonly agreement: Agreement,
   ) {}
 
@@ -161,16 +156,12 @@ export class MeshStatus implements Service {
   /** Reports nodes that flood or send invalid messages, which suggests a bug or bad hardware. */
   private misbehaviourFaults(): readonly Fault[] {
     const { intake, scores } = this.context.overlay;
-    const flooding = intake.budgets.flooding(this.nowMs());
-    const blocked = scores.banned(this.nowMs());
+    const nowMs = this.context.clock.monotonicMs();
+    const flooding = intake.budgets.flooding(nowMs);
+    const blocked = scores.banned(nowMs);
     return [...new Set([...flooding, ...blocked])].map((id) =>
       fault("pi-blocked", { node_name: this.describeNode(id) }),
     );
-  }
-
-  private nodes() {
-    const { replica, self } = this.context;
-    return nodeViews(replica, self, this.nowMs(), this.arrivals());
   }
 
   /** Returns a Pi's name, followed by its short ID if another Pi has the same name. */
@@ -181,9 +172,5 @@ export class MeshStatus implements Service {
       ({ origin }) => origin !== id && nodeName(replica, origin) === name,
     );
     return isShared ? `${name} (${shortId(id)})` : name;
-  }
-
-  private nowMs(): Millis {
-    return this.context.clock.monotonicMs();
   }
 }

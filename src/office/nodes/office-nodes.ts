@@ -4,14 +4,14 @@
 import type { NodeId } from "#base/id";
 import type { FeatureContext } from "#feature/feature";
 import { INCARNATION_KEY } from "#mesh/protocol/replica/incarnation-start";
+import { ofTables } from "#mesh/tables/cached";
 import { Agreement, createSettingsHash } from "./agreement.ts";
 import { arrivalsOf } from "./arrivals.ts";
 import { detectIsolation } from "./contact.ts";
 import { FaultPublisher } from "./fault-publisher.ts";
 import { MeshStatus } from "./mesh-status.ts";
 import { Naming } from "./naming.ts";
-import type { Arrivals, NodeView } from "./node-views.ts";
-import { nodeViews } from "./node-views.ts";
+import { type Arrivals, type NodeView, nodeViews } from "./node-views.ts";
 import { OfficeTime } from "./office-clock.ts";
 import { isRestarting } from "./restarts.ts";
 import { SelfPublisher } from "./self-publisher.ts";
@@ -23,27 +23,29 @@ export class Nodes {
   readonly status: MeshStatus;
   readonly naming: Naming;
   readonly publisher: FaultPublisher;
-  /** The result of `arrivals`, until a Pi starts or is given another name or room. */
-  private cachedArrivals: Arrivals | undefined;
+  /**
+   * Returns, for each name of a Pi or a room, the Pis that are entitled to it, in the order in
+   * which they joined. This decides who keeps a name that several Pis claim. The result is cached.
+   */
+  readonly arrivals: () => Arrivals;
 
   constructor(private readonly context: FeatureContext) {
     const { replica, run } = context;
     // A Pi writes the entry with this key each time that it starts.
     const starts = { isChangedBy: (key: string) => key === INCARNATION_KEY };
-    replica.onKeyChange([starts, piTable], () => {
-      this.cachedArrivals = undefined;
-    });
+    const cachedArrivals = ofTables([starts, piTable], () => arrivalsOf(context));
+    this.arrivals = () => cachedArrivals(replica);
 
     this.self = context.self;
     this.time = new OfficeTime(context);
     // The Pis compare hashes of their settings, to detect when changes don't get through.
     const settingsHash = createSettingsHash(context);
     const agreement = run(new Agreement(context, settingsHash));
-    this.status = run(new MeshStatus(context, () => this.arrivals(), agreement));
+    this.status = run(new MeshStatus(context, () => this.list(), agreement));
 
     const { node: configured, roomSource, isAdHoc } = context.config;
     this.naming = run(
-      new Naming(context, { configured, roomSource, isAdHoc, arrivals: () => this.arrivals() }),
+      new Naming(context, { configured, roomSource, isAdHoc, arrivals: this.arrivals }),
     );
     run(new SelfPublisher(context, this.naming, settingsHash));
     this.publisher = run(new FaultPublisher(context));
@@ -71,14 +73,5 @@ export class Nodes {
   isInSmallerPart(): boolean {
     const { replica, self, clock } = this.context;
     return detectIsolation(replica, self, clock.monotonicMs()) !== undefined;
-  }
-
-  /**
-   * Returns, for each name of a Pi or a room, the Pis that are entitled to it, in the order in
-   * which they joined. This decides who keeps a name that several Pis claim. The result is cached.
-   */
-  arrivals(): Arrivals {
-    this.cachedArrivals ??= arrivalsOf(this.context);
-    return this.cachedArrivals;
   }
 }

@@ -281,7 +281,7 @@ async function requireCallingHost(caller: Caller, people: People): Promise<Calli
   }
 
   // The MAC-to-IP map may know the address, but that isn't enough in another subnet than this Pi's.
-  const isFar = caller.from === "office" && !(await people.network.isNear(caller.ip));
+  const isFar = caller.from === "office" && !(await people.network.office.isNear(caller.ip));
   if (isFar && people.caller(caller.ip) !== undefined)
     throw new Refused(403, refusal("phone-too-far"));
   throw (await people.isCovered(caller.ip))

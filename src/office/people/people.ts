@@ -116,7 +116,7 @@ export class People {
     // A request from this machine itself only has a host in a simulated office.
     if (from === "machine") return simulation && this.caller(simulation.machineIp);
     if (from !== "office" || ip === undefined) return undefined;
-    return (await this.network.isNear(ip))
+    return (await this.network.office.isNear(ip))
       ? this.callerAt(ip, await this.network.scan.macAt(ip))
       : this.identifyRemoteHost(ip, cookie);
   }

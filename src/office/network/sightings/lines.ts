@@ -8,7 +8,7 @@
 // - A host is "absent" if it is listed, but a flag or a word such as `STALE` says that it may not
 //   be connected now.
 
-import { utf8 } from "#base/bytes/bytes";
+import { cutToBytes } from "#base/bytes/bytes";
 import { canonicalMac, parseMac } from "#base/mac";
 import { err, ok, type Result } from "#base/result";
 import { parseHostIp } from "#firmware-bridge/network/arp-table";
@@ -273,7 +273,5 @@ export function plainName(text: string): string | undefined {
     .replace(/[^\p{L}\p{M}\p{N}_'’()-]+/gu, " ")
     .replace(/^[^\p{L}\p{N}]+/u, "");
 
-  const letters = [...words].slice(0, LABEL_BYTES_MAX);
-  while (utf8(letters.join("")).length > LABEL_BYTES_MAX) letters.pop();
-  return letters.join("").trim() || undefined;
+  return cutToBytes(words, LABEL_BYTES_MAX).trim() || undefined;
 }
