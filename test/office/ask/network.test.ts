@@ -29,12 +29,12 @@ test("a person whom no Pi could see is reported as unknown with the reason, neve
   ];
   for (const question of questions) {
     const answer = await ask(question, { people: [ZOE], rooms: LAB });
-    assert.match(answer, pattern`Zoe.*${en("reasonNoPi")}`, question);
+    assert.match(answer, pattern`Zoe.*${en("reason-no-pi")}`, question);
     assert.doesNotMatch(answer, /not in|left|nobody|everybody|no registered|^Yes|^No\./i, question);
   }
 
   const portuguese = await ask("a zoe está cá", { people: [ZOE] });
-  assert.match(portuguese, opening(pt("personUnsure", { person: "Zoe", why: pt("reasonNoPi") })));
+  assert.match(portuguese, opening(pt("personUnsure", { person: "Zoe", why: pt("reason-no-pi") })));
 });
 
 test("people whose presence is unknown are listed separately from those who are in or away", async () => {
@@ -68,7 +68,7 @@ test("an answer says whether a host is here, gone or unknown", async () => {
   );
   assert.match(
     await about({ state: "unknown", reason: "never-seen", last_seen: null, ip: null, ips: [] }),
-    pattern`${en("deviceWithoutIp")} ${en("deviceUnsure", { why: en("reasonNeverSeen") })}$`,
+    pattern`${en("deviceWithoutIp")} ${en("deviceUnsure", { why: en("reason-never-seen") })}$`,
   );
   assert.match(await about({ private_address: true }), /:20 \(private address\)/);
 });
@@ -93,7 +93,7 @@ test("answers about hosts say that the first scan is still running", async () =>
   const subnets = OFFICE.subnets.map((subnet) => ({ ...subnet, state: "first-scan" as const }));
   const questions = ["how many devices", "who has 10.9.9.9", "unknown devices", "new devices"];
   for (const question of questions) {
-    assert.match(await ask(question, { subnets }), en("subnetFirstScan"), question);
-    assert.doesNotMatch(await ask(question, {}), en("subnetFirstScan"), question);
+    assert.match(await ask(question, { subnets }), en("subnet-first-scan"), question);
+    assert.doesNotMatch(await ask(question, {}), en("subnet-first-scan"), question);
   }
 });

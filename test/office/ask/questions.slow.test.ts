@@ -34,8 +34,8 @@ const OFFLINE_PT = opening(pt("nodeSilent", { node: "storage-pi", span: "3 horas
 const PHONE = opening("Ana: ", en("deviceAt", { ip: "192.0.2.11" }));
 const PRINTER_IS_HERE = pattern`^Kitchen printer: .* ${en("deviceHere")}$`;
 const PHONE_PT = opening("Ana: ", pt("deviceAt", { ip: "192.0.2.11" }));
-const SCANNED = en("subnetScanned", { subnet: "192.0.2.0/24", node: "lab-pi" });
-const SCANNED_PT = pt("subnetScanned", { node: "lab-pi" });
+const SCANNED = en("subnet-scanned", { subnet: "192.0.2.0/24", node: "lab-pi" });
+const SCANNED_PT = pt("subnet-scanned", { node: "lab-pi" });
 
 /** Example questions for each intent, with a pattern that the answer must match. */
 const QUESTIONS: Readonly<Record<Intent["type"], readonly Row[]>> = {
@@ -448,13 +448,10 @@ const QUESTIONS: Readonly<Record<Intent["type"], readonly Row[]>> = {
     ["há dispositivos novos na rede", pt("devicesLearning")],
   ],
   subnets: [
-    [
-      "which subnets are covered",
-      pattern`^${SCANNED}\n${en("subnetWithoutPi", { subnet: /10.*/ })}`,
-    ],
+    ["which subnets are covered", pattern`^${SCANNED}\n${en("subnet-no-pi", { subnet: /10.*/ })}`],
     ["subnets", SCANNED],
     ["list all subnets", SCANNED],
-    ["which subnets are not searched", en("subnetWithoutPi")],
+    ["which subnets are not searched", en("subnet-no-pi")],
     ["what is the network coverage", SCANNED],
     ["que sub-redes estão cobertas", SCANNED_PT],
     ["sub-redes", SCANNED_PT],

@@ -7,7 +7,7 @@ import type { ChartPoint } from "../../history/charts.ts";
 import type { Side, TimeSpan } from "../intent.ts";
 import type { AskView } from "../view.ts";
 import type { AnswerLine, Phrasing } from "./phrasing.ts";
-import { noSensor, sortByValue } from "./readings.ts";
+import { allReadings, noSensor, sortByValue } from "./readings.ts";
 
 /** The default resolution. It is fine enough for "at 13:25", and still fast for a whole day. */
 const STEP_MS = 5 * MINUTE_MS;
@@ -77,10 +77,7 @@ export function meanOf(values: readonly number[]): number {
  * because an answer may only read the history of the first few.
  */
 export function roomsMeasuring(view: AskView, kind: Kind, side: Side = "above"): readonly string[] {
-  const readings = view.rooms.flatMap((room) =>
-    room.readings.filter((reading) => reading.kind === kind),
-  );
-  return sortByValue(readings, side).map(({ room }) => room);
+  return sortByValue(allReadings(view, kind), side).map(({ room }) => room);
 }
 
 /** Like `roomsMeasuring`, but adds the rooms that only have past readings, such as imported ones. */

@@ -6,18 +6,13 @@
 
 import { splitAddress } from "#base/id";
 import { wordsOf } from "#base/text/words";
-import {
-  foundNameText,
-  type HostDocument,
-  newestFirst,
-  type SubnetDocument,
-} from "../../network/schemas.ts";
+import { foundNameText, type HostDocument, newestFirst } from "../../network/schemas.ts";
 import { awaitsScan } from "../../network/shared/first-scan.ts";
 import { isUnknownHost } from "../../network/shared/unknown-host.ts";
 import type { NodeView } from "../../nodes/node-views.ts";
 import { isWithin } from "../intent.ts";
 import { type AskView, hostAgeMs } from "../view.ts";
-import type { Answering, Lines, SentenceName } from "./phrasing.ts";
+import type { Answering, Lines } from "./phrasing.ts";
 import { type AnswerLine, firstLines, type Phrasing } from "./phrasing.ts";
 import { explainMissingNames, whyUnknown } from "./presence.ts";
 
@@ -159,24 +154,13 @@ export const answerUnknownHosts: Answering<"unknown-hosts"> = (view, phrasing) =
   return [{ text }, ...firstLines(phrasing, lines), ...incompleteLines(view, phrasing)];
 };
 
-const COVERAGE: Readonly<Record<SubnetDocument["state"], SentenceName>> = {
-  scanned: "subnetScanned",
-  "first-scan": "subnetFirstScan",
-  starting: "subnetStarting",
-  off: "subnetOff",
-  public: "subnetPublic",
-  unreadable: "subnetUnreadable",
-  "no-pi": "subnetWithoutPi",
-  listed: "subnetListed",
-};
-
 /** Says which Pi scans which subnet, or why none does. */
 export const answerSubnets: Answering<"subnets"> = (view, phrasing) => {
   if (view.audience === "public") return [{ text: phrasing.noData("peopleWithheld") }];
   if (view.subnets.length === 0) return [{ text: phrasing.noData("subnetsNone") }];
 
   const lines = view.subnets.map(({ subnet, state, scanned_by_name: node, partly }) => {
-    const text = phrasing.text(COVERAGE[state], { subnet, node: node ?? "" });
+    const text = phrasing.text(`subnet-${state}`, { subnet, node: node ?? "" });
     return { text: partly && node !== null ? `${text} ${phrasing.text("subnetPartly")}` : text };
   });
   return firstLines(phrasing, lines);
@@ -187,7 +171,7 @@ function incompleteLines({ subnets }: AskView, phrasing: Phrasing): Lines {
   const lines = subnets
     .filter((subnet) => awaitsScan(subnet) || subnet.state === "unreadable")
     .map(({ subnet, state, scanned_by_name: node }) => ({
-      text: phrasing.text(COVERAGE[state], { subnet, node: node ?? "" }),
+      text: phrasing.text(`subnet-${state}`, { subnet, node: node ?? "" }),
     }));
   return firstLines(phrasing, lines);
 }

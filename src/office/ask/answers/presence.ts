@@ -11,7 +11,6 @@
 import { groupBy } from "#base/group-by";
 import type { Millis } from "#base/time/time";
 import { endOfDay } from "#base/time/week";
-import type { UnknownReason } from "../../network/schemas.ts";
 import { roomState } from "../../rooms/room-state.ts";
 import type { FullRoomView } from "../../rooms/views.ts";
 import { type IntentOfType, isWithin, type Occupied, type Where } from "../intent.ts";
@@ -122,25 +121,13 @@ function yesOrNo(phrasing: Phrasing, wanted: Occupied, actual: Occupied): string
   return phrasing.text(wanted === actual ? "yes" : "no");
 }
 
-const REASONS: Readonly<Record<UnknownReason, SentenceName>> = {
-  "never-seen": "reasonNeverSeen",
-  "not-checked": "reasonNotChecked",
-  "not-scanned": "reasonNotScanned",
-  "partly-scanned": "reasonPartlyScanned",
-  "subnet-changed": "reasonSubnetChanged",
-  "no-replies": "reasonNoReplies",
-  "no-pi": "reasonNoPi",
-  "shared-address": "reasonSharedAddress",
-  "reporter-silent": "reasonReporterSilent",
-};
-
 /** Says why no Pi can tell whether a host or a person is here. */
 export function whyUnknown(
   phrasing: Phrasing,
   { reason }: Pick<AskedPerson, "reason">,
   host: "theHost" | "theirPhone",
 ): string {
-  return phrasing.text(REASONS[reason ?? "not-checked"], { host: phrasing.text(host) });
+  return phrasing.text(`reason-${reason ?? "not-checked"}`, { host: phrasing.text(host) });
 }
 
 /** Names the people whose presence is unknown, with one line for each reason. */

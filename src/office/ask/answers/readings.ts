@@ -89,15 +89,12 @@ function answerInOffice(view: AskView, phrasing: Phrasing, asked: IntentOfType<"
     condition !== "fine" || kind === "contact" || KINDS[kind].comfort !== undefined;
   if (condition !== undefined && canCheckCondition) {
     const areAllClosed = fresh.every(({ value }) => value === true);
+    const staleContacts = kind === "contact" ? staleLines(view, phrasing, kind) : [];
     // For part of the office, list the rooms. "All are closed" would sound like the whole office.
     if (kind === "contact" && view.isFloorOrBuilding && areAllClosed) {
-      return [
-        ...fresh.map((reading) => valueLine(phrasing, reading)),
-        ...staleContactLines(view, phrasing),
-      ];
+      return [...fresh.map((reading) => valueLine(phrasing, reading)), ...staleContacts];
     }
 
-    const staleContacts = kind === "contact" ? staleContactLines(view, phrasing) : [];
     // Don't say "all are closed", because a door with a stale reading may be open.
     if (staleContacts.length > 0 && areAllClosed) return staleContacts;
 
@@ -172,12 +169,10 @@ function withAlerts(view: AskView, { language }: Phrasing, room: string, line: A
   return { ...line, text: [line.text, ...texts].join(" ") };
 }
 
-/** Lists the doors and windows whose sensors have stopped reporting, because they may be open. */
-function staleContactLines(view: AskView, phrasing: Phrasing): Lines {
-  const staleContacts = view.rooms.filter(({ room }) => readingOf(view, room, "contact")?.stale);
-  return staleContacts
-    .slice(0, LINES_MAX)
-    .map(({ room }) => roomReadingLine(view, phrasing, room, "contact"));
+/** Lists the rooms whose sensors of a kind have stopped reporting. */
+function staleLines(view: AskView, phrasing: Phrasing, kind: Kind): Lines {
+  const stale = allReadings(view, kind).filter((reading) => reading.stale);
+  return stale.slice(0, LINES_MAX).map((reading) => staleLine(view, phrasing, reading));
 }
 
 /** Gives a value with its rating, as in "Reception is cold, at 18.2 degrees." */
@@ -387,11 +382,14 @@ export function readingOf(view: AskView, room: string, kind: Kind): RoomReadingV
   return readings.find((reading) => reading.kind === kind);
 }
 
+/** Returns each room's reading of a kind, even if it is stale. */
+export function allReadings(view: AskView, kind: Kind): readonly RoomReadingView[] {
+  return view.rooms.flatMap(({ readings }) => readings.filter((reading) => reading.kind === kind));
+}
+
 /** Returns each room's reading of a kind, leaving out stale readings. */
 export function freshReadings(view: AskView, kind: Kind): readonly RoomReadingView[] {
-  return view.rooms.flatMap(({ readings }) =>
-    readings.filter((reading) => reading.kind === kind && !reading.stale),
-  );
+  return allReadings(view, kind).filter(({ stale }) => !stale);
 }
 
 /** Sorts readings with the highest value first for "above", and the lowest first for "below". */
@@ -453,15 +451,8 @@ function offlineRoom(view: AskView, phrasing: Phrasing, room: string): AnswerLin
 function noReadings(view: AskView, phrasing: Phrasing, kind: Kind): Lines {
   if (view.rooms.length === 0) return [{ text: phrasing.noData("noRoom") }];
 
-  const staleRooms = view.rooms.filter(({ readings }) =>
-    readings.some((reading) => reading.kind === kind),
-  );
-  if (staleRooms.length > 0) {
-    return staleRooms
-      .slice(0, LINES_MAX)
-      .map(({ room }) => roomReadingLine(view, phrasing, room, kind));
-  }
-  return [noSensor(view, phrasing, [], kind)];
+  const lines = staleLines(view, phrasing, kind);
+  return lines.length > 0 ? lines : [noSensor(view, phrasing, [], kind)];
 }
 
 /**

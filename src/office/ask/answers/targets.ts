@@ -214,10 +214,8 @@ function warnIfNotFollowed(view: AskView, phrasing: Phrasing, room: string, kind
  * unless the kind is temperature and the room has a thermostat.
  */
 function thermostatNote(view: AskView, phrasing: Phrasing, room: string, kind: Kind): string {
-  const thermostat = view.thermostats.find(
-    (candidate) => candidate.room === room && kind === "temperature",
-  );
-  if (thermostat === undefined) return "";
+  const thermostat = thermostatOf(view, room);
+  if (thermostat === undefined || kind !== "temperature") return "";
 
   const formatTemperature = (degC: number) => phrasing.value(kind, degC);
   const format = { nowMs: view.wallMs, degrees: formatTemperature };

@@ -7,6 +7,7 @@ import type { Kind } from "#base/readings/kind";
 import { kindName } from "#base/readings/kind-name";
 import type { ThermostatJob } from "../../thermostats/turn.ts";
 import type { Side, Write } from "../intent.ts";
+import type { TimeWord, WordTag } from "./english-words.ts";
 
 /** Everything needed to parse questions in one language. Its answers are in `answers.json`. */
 export interface Language {
@@ -105,108 +106,3 @@ export interface CommandWords {
 export type TargetKind = "temperature" | "humidity" | "co2";
 
 export const WEEKDAYS = ["sun", "mon", "tue", "wed", "thu", "fri", "sat"] as const;
-
-export type TimeWord =
-  | "today"
-  | "yesterday"
-  | "dayBefore"
-  | "morning"
-  | "afternoon"
-  | "evening"
-  | "night"
-  /** "last", as in "the last 3 hours" */
-  | "past"
-  | "minute"
-  | "hour"
-  | "day"
-  | "week"
-  | "month"
-  | "thisWeek"
-  /** The previous calendar week, from Monday to Sunday. */
-  | "lastWeek"
-  | "weekend"
-  | "noon"
-  | "am"
-  | "pm"
-  | (typeof WEEKDAYS)[number];
-
-/** Groups of words with the same role. `english.ts` shows each, and `rules.ts` combines them. */
-export type WordTag =
-  // Politeness and small talk
-  | "filler"
-  | "help"
-  | "hello"
-  | "thanks"
-  // The form of a question
-  | "be"
-  | "which"
-  | "how"
-  | "howMany"
-  | "howLong"
-  | "why"
-  | "where"
-  | "who"
-  | "when"
-  | "should"
-  | "not"
-  | "or"
-  | "than"
-  | "except"
-  | "self"
-  /** Verbs that begin a command. */
-  | "act"
-  // Time
-  /** Makes a question one about the past. */
-  | "was"
-  /** Usually refers to the past, but "Did everybody leave?" is about the present. */
-  | "did"
-  | "future"
-  | "at"
-  | "since"
-  | "before"
-  | "ago"
-  | "from"
-  | "to"
-  | "first"
-  | "last"
-  | "mean"
-  // Places
-  | "room"
-  | "office"
-  | "all"
-  | "here"
-  | "floor"
-  | "upstairs"
-  | "downstairs"
-  // People
-  | "anyone"
-  | "nobody"
-  | "everyone"
-  | "free"
-  | "taken"
-  | "booked"
-  | "arrived"
-  | "gone"
-  | "absent"
-  /** "Can I lock up" asks whether everybody has left. */
-  | "lockUp"
-  | "find"
-  | "purpose"
-  // Equipment
-  | "airing"
-  | "closing"
-  | "target"
-  | "state"
-  | "nodes"
-  | "works"
-  | "broken"
-  | "address"
-  | "device"
-  | "new"
-  | "stranger"
-  | "energy"
-  | "battery"
-  | "subnet"
-  // The form of the answer
-  | "fahrenheit"
-  | "source";

@@ -2,6 +2,7 @@
 // hosts. `lexicon.ts` recognises all other words. A match is returned as a `Term`, which is a
 // phrase with tags for its roles, such as "person".
 
+import { oncePer } from "#base/once-per";
 import { editDistance } from "#base/text/edit-distance";
 import { type Words, wordsOf } from "#base/text/words";
 import { RoomFinder } from "../../rooms/find-room.ts";
@@ -46,7 +47,6 @@ export class Names {
    * read several times.
    */
   private readonly similarRooms = new Map<string, readonly string[]>();
-  private readonly replacements = new Map<Synonyms, Replacements>();
 
   constructor(view: AskView) {
     const rooms = namedRooms(view);
@@ -190,22 +190,18 @@ export class Names {
   }
 
   /** Returns the pairs of synonym and room name that apply to this office. */
-  private replacementsOf(synonyms: Synonyms): Replacements {
+  private readonly replacementsOf = oncePer((synonyms: Synonyms): Replacements => {
     const isRoom = (words: Words) => this.rooms.named(words).length > 0;
-    const found =
-      this.replacements.get(synonyms) ??
-      Object.entries(synonyms)
-        .filter(([name]) => isRoom(wordsOf(name)))
-        .flatMap(([name, others]) =>
-          others
-            .split(",")
-            .map(wordsOf)
-            .filter((other) => !isRoom(other))
-            .map((other) => [other.join(" "), name] as const),
-        );
-    this.replacements.set(synonyms, found);
-    return found;
-  }
+    return Object.entries(synonyms)
+      .filter(([name]) => isRoom(wordsOf(name)))
+      .flatMap(([name, others]) =>
+        others
+          .split(",")
+          .map(wordsOf)
+          .filter((other) => !isRoom(other))
+          .map((other) => [other.join(" "), name] as const),
+      );
+  });
 
   private findExactRoom(words: Words) {
     const found = this.rooms.findIn(words);

@@ -15,7 +15,7 @@ import {
   type Where,
   whereOf,
 } from "../intent.ts";
-import type { TimeWord, WordTag } from "../languages/language.ts";
+import type { TimeWord, WordTag } from "../languages/english-words.ts";
 
 /** The roles that a part of a question can have. */
 export type Tag =
