@@ -4,7 +4,8 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { Formats } from "#base/language/formats";
 import { LANGUAGE_CODES } from "#base/language/languages";
-import { FINDING_TYPES, findingSentences } from "#office/report/shared/findings";
+import { FINDING_TYPES } from "#office/report/schemas";
+import { findingSentences } from "#office/report/shared/findings";
 import { READY_RULES } from "#office/settings/shared/ready-rules";
 import { describeRule } from "#office/settings/shared/rule-sentence";
 
@@ -31,7 +32,7 @@ for (const language of LANGUAGE_CODES) {
     const findings = FINDING_TYPES.map((type) => ({
       type,
       unit: /^gaps$|-use$/.test(type) ? ("share" as const) : ("h" as const),
-      rooms: [{ name: "Lab", value: 0.5 }],
+      rooms: [{ room: "lab", name: "Lab", value: 0.5 }],
       other_rooms: 2,
     }));
     findingSentences({ office: { data: 1 }, findings }, formats).forEach(assertComplete);

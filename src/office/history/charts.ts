@@ -18,7 +18,7 @@ import { HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
 import { channelOf, deviceOfSensor } from "../devices/shared/device-id.ts";
 import type { RoomRules } from "../rooms/combining-rules.ts";
 import type { RoomRule } from "../rooms/room-rule.ts";
-import { type BucketRun, ChartSteps, type SensorLine } from "./chart-steps.ts";
+import { type BucketRun, ChartSteps, type HistoryRow, type SensorLine } from "./chart-steps.ts";
 import type { ExcludedSpans } from "./exclusions/excluded-spans.ts";
 import type { OriginClocks } from "./origin-clocks.ts";
 import { HOLD_MS_MAX } from "./readings.ts";
@@ -297,12 +297,7 @@ function findBucketStartRanges(spans: readonly Span[], bucketMs: Millis): readon
 }
 
 /** One step of a chart, in the kind's unit. `atMs` is its start. */
-export interface ChartPoint {
-  readonly atMs: Millis;
-  readonly mean: number;
-  readonly min: number;
-  readonly max: number;
-}
+export type ChartPoint = Readonly<Omit<HistoryRow, "coveredMs">>;
 
 /** A start time and an exclusive end time. */
 export type Span = readonly [Millis, Millis];

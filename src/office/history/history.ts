@@ -47,21 +47,12 @@ import type { HistoryFile } from "./storage/file-port.ts";
 import { retentionOf } from "./storage/retention.ts";
 import type { SeriesName } from "./storage/segment.ts";
 import { SegmentStore } from "./storage/segment-store.ts";
-import type { HistoryLimit } from "./storage/series-index.ts";
 import { TIERS } from "./storage/tiers.ts";
 import { importTable } from "./tables.ts";
 
 const ALL_TIME: Span = [0, Number.MAX_SAFE_INTEGER];
 /** The progress only counts closed spans, so it stays here while imports or open hours arrive. */
 const PROGRESS_MAX = 0.99;
-
-/** The name under which each limit is reported. */
-const LIMIT_NAMES = {
-  series: "too-many-series",
-  ended: "history-deleted",
-  hours: "history-has-gaps",
-  readings: "history-flooded",
-} as const satisfies Record<HistoryLimit, string>;
 
 /** A chart. Steps without any reading are left out. */
 export interface HistoryView extends HistoryQuery {
@@ -128,7 +119,7 @@ export class History implements Service {
         return !rows.some(({ entry }) => readingsIn(entry).some(isInSeries));
       },
       onLimit: (limit, { sensor }) =>
-        context.counters.reached(limitFault(LIMIT_NAMES[limit], { device: sensor })),
+        context.counters.reached(limitFault(limit, { device: sensor })),
     });
 
     const { recorder } = this;

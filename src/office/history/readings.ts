@@ -103,11 +103,8 @@ export class OpenHour {
 }
 
 /** A reading, with the number of its series in the file. */
-export interface JournalReading {
+export interface JournalReading extends Omit<NewReading, "name"> {
   readonly series: number;
-  readonly atMs: Millis;
-  readonly steps: number;
-  readonly holdMs: Millis;
 }
 
 /** Encodes the new readings of all series as one block, so that SQLite writes few pages. */

@@ -18,18 +18,16 @@
 // is "early" for a roll-up that was made ahead of time to free space.
 
 import type { NodeId } from "#base/id";
-import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { Entry } from "#mesh/protocol/replica/entry";
 import type { SpanId } from "./exchange/manifest.ts";
 import { OriginClocks } from "./origin-clocks.ts";
 import { encodeJournal, JournalBlock, newReadings } from "./readings.ts";
 import type { Slices, Steps } from "./slices.ts";
-import type { HistoryFile, SegmentId, SegmentRow } from "./storage/file-port.ts";
-import type { Retention } from "./storage/retention.ts";
+import type { SegmentId, SegmentRow } from "./storage/file-port.ts";
 import type { Segment, SeriesName } from "./storage/segment.ts";
-import type { SegmentStore } from "./storage/segment-store.ts";
 import { type HistoryLimit, SeriesIndex, type SeriesState } from "./storage/series-index.ts";
-import { Space } from "./storage/space.ts";
+import { Space, type SpaceParts } from "./storage/space.ts";
 import { coarserThan, PLANS, spanStart, TIERS, type Tier } from "./storage/tiers.ts";
 
 /** How often new readings are written to the SD card. A power cut loses the unwritten ones. */
@@ -60,13 +58,8 @@ const DROPS_PER_COMMIT = 64;
  */
 const SERIES_PER_CHECK = 32;
 
-export interface RecorderParts {
-  readonly self: NodeId;
-  readonly file: HistoryFile;
-  readonly segments: SegmentStore;
+export interface RecorderParts extends Omit<SpaceParts, "index" | "clocks"> {
   readonly slices: Slices;
-  readonly clock: Clock;
-  retention(): Retention;
   /** Whether peers may still send the span, or one that it is rolled up from. */
   isAwaited(span: SpanId): boolean;
   /** Called when one of this node's own spans has been closed, so its hash can be published. */
@@ -158,8 +151,7 @@ export class Recorder {
     const nowMs = clock.monotonicMs();
 
     for (const reading of entries.flatMap(newReadings)) {
-      this.load();
-      if (!this.isLoaded) continue;
+      if (!this.isReady()) continue;
 
       const { name, atMs } = reading;
       this.latest.set(name.origin, atMs);
@@ -179,8 +171,7 @@ export class Recorder {
    * without their origin's signature.
    */
   addFromPeer({ series, startMs, holdMs, buckets }: Segment): void {
-    this.load();
-    const state = this.isLoaded ? this.index.findForUnsigned(series, startMs) : undefined;
+    const state = this.isReady() ? this.index.findForUnsigned(series, startMs) : undefined;
     if (state === undefined || this.isSealed(state, startMs)) return;
 
     const known = this.parts.segments.hour(state, startMs, state.open.get(startMs));
@@ -397,12 +388,10 @@ export class Recorder {
         if (this.parts.isAwaited({ origin: state.name.origin, tier, startMs })) continue;
 
         // Run the roll-up to its end, and pause whenever it does.
-        const steps = segments.rollUpSpan(state, tier, startMs);
-        let step = steps.next();
-        for (; !step.done; step = steps.next()) yield undefined;
-        if (step.value === undefined) continue;
+        const segment = yield* segments.rollUpSpan(state, tier, startMs);
+        if (segment === undefined) continue;
         hasNew = true;
-        yield segments.row(state, step.value, this.sealFor(state));
+        yield segments.row(state, segment, this.sealFor(state));
       }
       // The next tier has to wait for the next run, when these roll-ups are in the file.
       if (hasNew) return;

@@ -3,8 +3,7 @@
 // with the highest total weights are shown.
 
 import { WAS } from "./room-day.ts";
-import type { ReportDocument, ReportFinding } from "./schemas.ts";
-import type { FindingType } from "./shared/findings.ts";
+import type { FindingType, ReportDocument, ReportFinding } from "./schemas.ts";
 import { EMPTY, type Tally } from "./tally.ts";
 
 /**

@@ -1,6 +1,7 @@
 // The service of the report feature. It runs a `ReportJob` for each requested report. It also
 // summarises past days in the background, before their per-minute readings are deleted.
 
+import * as v from "valibot";
 import { Formats } from "#base/language/formats";
 import { refusalIn } from "#base/problems/refusals";
 import type { Service } from "#base/service";
@@ -19,7 +20,7 @@ import { settingsFeature } from "../settings/feature.ts";
 import { activityOf } from "./activity.ts";
 import { DayCache } from "./day-cache.ts";
 import { ReportJob, type ReportQuery } from "./report-job.ts";
-import type * as schemas from "./schemas.ts";
+import * as schemas from "./schemas.ts";
 import { Terms } from "./setting-history.ts";
 import { reportSummary, temperatureLines } from "./shared/findings.ts";
 import { limitSentences } from "./shared/limits.ts";
@@ -138,16 +139,8 @@ export class Reports implements Service {
     if (fromMs > this.context.clock.wallMs()) return { ...period, complete: true, rooms: [] };
 
     const report = await this.complete({ ...place, span });
-    const rooms = report.rooms.map(
-      ({ room, name, bad_air_h, too_warm_h, too_cold_h, limits_used }) => ({
-        room,
-        name,
-        bad_air_h,
-        too_warm_h,
-        too_cold_h,
-        limits_used,
-      }),
-    );
+    // Parsing drops the report's other figures.
+    const rooms = v.parse(schemas.outOfRangeSchema.entries.rooms, report.rooms);
     return { ...period, complete: report.complete, rooms };
   }
 

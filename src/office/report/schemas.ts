@@ -2,7 +2,6 @@
 
 import * as v from "valibot";
 import { complete, described, list, roomFields, time, wholeNumber, word } from "#feature/fields";
-import { FINDING_TYPES } from "./shared/findings.ts";
 
 /** A number in the report, which is null if no sensor measured it. Fractions range from 0 to 1. */
 const figure = (description: string) => described(v.nullable(v.number()), description);
@@ -114,6 +113,21 @@ export const outOfRangeSchema = v.object({
 export type OutOfRangeDocument = v.InferOutput<typeof outOfRangeSchema>;
 
 export const reportFiguresSchema = v.object(figures);
+
+export const FINDING_TYPES = [
+  "gaps",
+  "bad-air",
+  "too-warm",
+  "too-cold",
+  "heated-empty",
+  "cooled-empty",
+  "heated-unused",
+  "cooled-unused",
+  "booked-empty",
+  "little-use",
+  "most-use",
+] as const;
+export type FindingType = (typeof FINDING_TYPES)[number];
 
 export const reportFindingSchema = v.object({
   type: word(FINDING_TYPES),

@@ -34,7 +34,7 @@ test("series that have ended make room for new ones, and others stay", (context)
   assert.deepEqual([...fixture.limits], []);
 
   measure(["new"]);
-  assert.deepEqual([...fixture.limits], ["series"]);
+  assert.deepEqual([...fixture.limits], ["too-many-series"]);
 
   for (const sensor of SENSORS.slice(1, 500)) fixture.ended.add(sensor);
   fixture.clock.advance(HOUR_MS);
@@ -48,7 +48,7 @@ test("series that have ended make room for new ones, and others stay", (context)
     fixture.file.heads({ series: 2, tier: "raw", fromMs: 0, toMs: 2 * START_MS }),
     [],
   );
-  assert.deepEqual([...fixture.limits], ["series", "ended"]);
+  assert.deepEqual([...fixture.limits], ["too-many-series", "history-deleted"]);
 });
 
 test("too many readings and too many open hours are reported", (context) => {
@@ -59,7 +59,7 @@ test("too many readings and too many open hours are reported", (context) => {
 
   measure(["fast"], START_MS + BUCKETS_MAX);
   measure(["lost"], START_MS + 26 * HOUR_MS);
-  assert.deepEqual([...fixture.limits], ["readings", "hours"]);
+  assert.deepEqual([...fixture.limits], ["history-flooded", "history-has-gaps"]);
 });
 
 test("the manifest and open hours of a Pi with the maximum number of series fit into messages", (context) => {

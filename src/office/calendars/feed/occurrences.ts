@@ -7,6 +7,7 @@
 
 import ICAL from "ical.js";
 import { findIana } from "windows-iana";
+import { cutToBytes } from "#base/bytes/bytes";
 import { groupBy } from "#base/group-by";
 import { visibleText } from "#base/text/visible-text";
 import { DAY_MS, type Millis, SECOND_MS, WALL_MS_MAX } from "#base/time/time";
@@ -360,9 +361,5 @@ function shortenTitle(title: string): string {
   const line = visibleText(title.replace(/\s+/g, " ").trim());
   if (Buffer.byteLength(line) <= TITLE_BYTES_MAX) return line;
 
-  const { read } = new TextEncoder().encodeInto(
-    line,
-    new Uint8Array(TITLE_BYTES_MAX - ELLIPSIS_BYTES),
-  );
-  return `${line.slice(0, read)}…`;
+  return `${cutToBytes(line, TITLE_BYTES_MAX - ELLIPSIS_BYTES)}…`;
 }

@@ -3,13 +3,10 @@
 
 import type { CodedDiagnosis } from "#base/problems/diagnosis";
 import { refusal } from "#base/problems/refusals";
+import type { HistorySpaceDocument } from "../schemas.ts";
 
 /** The state of a Pi's whole history, as in `GET /v1/history/space`. */
-interface CatchUpState {
-  readonly complete: boolean;
-  /** The progress from 0 to 1, or null if the Pi isn't fetching anything. */
-  readonly progress: number | null;
-}
+type CatchUpState = Pick<HistorySpaceDocument, "complete" | "progress">;
 
 /** The progress to report if the Pi has caught up just after it gave an incomplete answer. */
 const NEARLY_DONE = 0.99;

@@ -1,7 +1,7 @@
 // Sends the readings of a file to a Pi. The command line, the dashboard and the demo all use this.
 
-import { buildSummaries, type TimedValues } from "#base/readings/files/points";
-import type { Kind } from "#base/readings/kind";
+import { buildSummaries } from "#base/readings/files/points";
+import type { FileSeries } from "#base/readings/files/series";
 import { DAY_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { ImportCopiesDocument, ImportResultDocument } from "../schemas.ts";
 import { IMPORT_NAME_LENGTH_MAX, UPLOAD_DAYS_MAX, UPLOAD_READINGS_MAX } from "./import-limits.ts";
@@ -9,14 +9,7 @@ import { IMPORT_NAME_LENGTH_MAX, UPLOAD_DAYS_MAX, UPLOAD_READINGS_MAX } from "./
 /** The Pi answers each check after a second, so this allows about five minutes. */
 const COPY_CHECKS_MAX = 300;
 
-export interface UploadSeries extends Pick<TimedValues, "summaries"> {
-  /** The key or name of a room. */
-  readonly room: string;
-  /** The name of the sensor. It can be empty. */
-  readonly sensor: string;
-  readonly kind: Kind;
-  /** The usual time between two readings. */
-  readonly intervalMs: Millis;
+export interface UploadSeries extends Omit<FileSeries, "times" | "values"> {
   /** In Unix milliseconds, the oldest first. */
   readonly times: ArrayLike<Millis>;
   /** In the unit of the kind. */

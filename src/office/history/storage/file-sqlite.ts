@@ -324,12 +324,9 @@ export class SqliteHistory implements HistoryFile, Copyable {
   }
 
   private bytesInUse(): number {
-    const db = this.connection?.db;
-    if (db === undefined) return 0;
-    const pages =
-      Number(db.pragma("page_count", { simple: true })) -
-      Number(db.pragma("freelist_count", { simple: true }));
-    return pages * PAGE_BYTES;
+    const { db } = this.connected();
+    const freePages = Number(db.pragma("freelist_count", { simple: true }));
+    return allocatedBytes(db) - freePages * PAGE_BYTES;
   }
 
   /** Classifies and logs an error, and gives up the connection if it is no longer usable. */

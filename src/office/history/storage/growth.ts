@@ -26,7 +26,7 @@ export interface Growth {
   bytesPerDay: number;
 }
 
-interface GrowthParts {
+export interface GrowthParts {
   readonly file: HistoryFile;
   readonly index: SeriesIndex;
   readonly clock: Clock;

@@ -53,7 +53,7 @@ export class SegmentStore {
     state: SeriesState,
     tier: Tier,
     startMs: Millis,
-  ): Generator<void, Segment | undefined> {
+  ): Generator<undefined, Segment | undefined> {
     const { from, spanMs } = PLANS[tier];
     if (from === undefined) return undefined;
     // If there is an early roll-up, `read` has already added the later readings to it.

@@ -11,6 +11,7 @@
 // are fetched from a peer, unsigned. These have lower limits, so they can't crowd out signed ones.
 
 import type { NodeId } from "#base/id";
+import type { Limit } from "#base/problems/fault";
 import type { Millis } from "#base/time/time";
 import { decodeJournal, type JournalReading, OpenHour } from "../readings.ts";
 import type { HistoryFile, NumberedSeries } from "./file-port.ts";
@@ -40,15 +41,17 @@ const UNSIGNED_QUOTA = 0.5;
 
 /**
  * The limits that cause signed readings to be lost.
- * - `series`: a new series was refused.
- * - `ended`: a series that had ended was deleted to make room.
- * - `hours`: a series had too many open hours, so one was dropped.
- * - `readings`: a reading was dropped, because its hour or its origin's memory was full.
+ * - `too-many-series`: a new series was refused.
+ * - `history-deleted`: a series that had ended was deleted to make room.
+ * - `history-has-gaps`: a series had too many open hours, so one was dropped.
+ * - `history-flooded`: a reading was dropped, because its hour or its origin's memory was full.
  */
-export type HistoryLimit = "series" | "ended" | "hours" | "readings";
+export type HistoryLimit = Extract<Limit, "too-many-series" | `history-${string}`>;
 
 interface Usage {
   bytes: number;
+  /** The part of `bytes` that unsigned readings take. */
+  unsignedBytes: number;
 }
 
 /** A series, with the readings of its open hours. */
@@ -70,7 +73,6 @@ export class SeriesIndex {
   private unsavedSeries: SeriesState[] = [];
   private highestNumber = 0;
   private readonly usages = new Map<NodeId, Usage>();
-  private readonly unsignedBytes = new Map<NodeId, number>();
 
   constructor(private readonly onLimit: (limit: HistoryLimit, name: SeriesName) => void) {}
 
@@ -108,7 +110,7 @@ export class SeriesIndex {
 
     if (this.hasReachedQuota(name.origin, quota)) {
       // Only signed readings use the full quota, and only their loss is reported.
-      if (quota === 1) this.onLimit("series", name);
+      if (quota === 1) this.onLimit("too-many-series", name);
       return undefined;
     }
 
@@ -134,14 +136,15 @@ export class SeriesIndex {
       name.origin,
       this.ofOrigin(name.origin).filter((other) => other !== state),
     );
-    this.onLimit("ended", name);
+    this.onLimit("history-deleted", name);
   }
 
   /** Finds or adds the series for an hour of unsigned readings. Returns undefined at a limit. */
   findForUnsigned(name: SeriesName, startMs: Millis): SeriesState | undefined {
-    const totalBytes = [...this.unsignedBytes.values()].reduce((sum, bytes) => sum + bytes, 0);
-    if (totalBytes >= UNSIGNED_BYTES_MAX.all) return undefined;
-    if ((this.unsignedBytes.get(name.origin) ?? 0) >= UNSIGNED_BYTES_MAX.origin) return undefined;
+    const allBytes = [...this.usages.values()].reduce((sum, usage) => sum + usage.unsignedBytes, 0);
+    const originBytes = this.usages.get(name.origin)?.unsignedBytes ?? 0;
+    if (allBytes >= UNSIGNED_BYTES_MAX.all) return undefined;
+    if (originBytes >= UNSIGNED_BYTES_MAX.origin) return undefined;
 
     const state = this.find(name, UNSIGNED_QUOTA);
     const isFull = state?.open.size === OPEN_HOURS_MAX && !state.open.has(startMs);
@@ -155,11 +158,7 @@ export class SeriesIndex {
     if (size >= UNSIGNED_QUOTA * BUCKETS_MAX || this.add(state, reading) === "full") return "full";
 
     const hour = state.open.get(startMs) as OpenHour;
-    addTo(
-      this.unsignedBytes,
-      state.name.origin,
-      READING_BYTES + (hour.unsigned === 0 ? HOUR_BYTES : 0),
-    );
+    state.usage.unsignedBytes += READING_BYTES + (hour.unsigned === 0 ? HOUR_BYTES : 0);
     hour.unsigned += 1;
     return "added";
   }
@@ -176,7 +175,7 @@ export class SeriesIndex {
     const startMs = spanStart("raw", atMs);
     let hour = state.open.get(startMs);
     if (usage.bytes >= ORIGIN_BYTES_MAX || hour?.size === BUCKETS_MAX) {
-      this.onLimit("readings", state.name);
+      this.onLimit("history-flooded", state.name);
       return "full";
     }
 
@@ -195,16 +194,14 @@ export class SeriesIndex {
 
   /** Recomputes `oldestOpenMs` and the memory usage. Call this after closing hours. */
   recount(): void {
-    for (const usage of this.usages.values()) usage.bytes = 0;
-    this.unsignedBytes.clear();
+    for (const usage of this.usages.values()) Object.assign(usage, { bytes: 0, unsignedBytes: 0 });
     this.oldestOpenMs.clear();
 
     for (const { name, open, usage } of this.all()) {
       for (const [startMs, { size, unsigned }] of open) {
         this.noteOpen(name.origin, startMs);
         usage.bytes += HOUR_BYTES + size * READING_BYTES;
-        if (unsigned > 0)
-          addTo(this.unsignedBytes, name.origin, HOUR_BYTES + unsigned * READING_BYTES);
+        if (unsigned > 0) usage.unsignedBytes += HOUR_BYTES + unsigned * READING_BYTES;
       }
     }
   }
@@ -242,7 +239,7 @@ export class SeriesIndex {
     const startMs = fromMs - firstMs > lastMs - fromMs ? firstMs : lastMs;
     usage.bytes -= HOUR_BYTES + (open.get(startMs)?.size ?? 0) * READING_BYTES;
     open.delete(startMs);
-    this.onLimit("hours", name);
+    this.onLimit("history-has-gaps", name);
   }
 
   private hasReachedQuota(origin: NodeId, quota: number): boolean {
@@ -255,7 +252,7 @@ export class SeriesIndex {
   }
 
   private insert({ number, name }: NumberedSeries): SeriesState {
-    const usage = this.usages.get(name.origin) ?? { bytes: 0 };
+    const usage = this.usages.get(name.origin) ?? { bytes: 0, unsignedBytes: 0 };
     this.usages.set(name.origin, usage);
 
     const state = { number, name, open: new Map(), usage };
@@ -266,8 +263,4 @@ export class SeriesIndex {
     this.highestNumber = Math.max(this.highestNumber, number);
     return state;
   }
-}
-
-function addTo(sums: Map<NodeId, number>, origin: NodeId, bytes: number): void {
-  sums.set(origin, (sums.get(origin) ?? 0) + bytes);
 }

@@ -10,23 +10,15 @@
 // from peers again. Long jobs are generators, which yield wherever they can be paused.
 
 import type { NodeId } from "#base/id";
-import {
-  CLOCK_SET_S,
-  type Clock,
-  HOUR_MS,
-  MINUTE_MS,
-  type Millis,
-  SECOND_MS,
-} from "#base/time/time";
+import { CLOCK_SET_S, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { instant } from "#feature/fields";
 import type { OriginClocks } from "../origin-clocks.ts";
 import type { HistorySpaceDocument } from "../schemas.ts";
 import type { Steps } from "../slices.ts";
-import type { HistoryFile, SegmentId, SegmentRow, TierSpan } from "./file-port.ts";
-import { daysUntil, estimateGrowth, type Growth } from "./growth.ts";
-import type { Retention } from "./retention.ts";
+import type { SegmentId, SegmentRow, TierSpan } from "./file-port.ts";
+import { daysUntil, estimateGrowth, type Growth, type GrowthParts } from "./growth.ts";
 import type { SegmentStore } from "./segment-store.ts";
-import type { SeriesIndex, SeriesState } from "./series-index.ts";
+import type { SeriesState } from "./series-index.ts";
 import { finerThan, PLANS, spanStart, TIERS, type Tier } from "./tiers.ts";
 
 /** Above this share of the capacity, old spans are deleted. */
@@ -76,14 +68,10 @@ const STAGES: readonly Stage[] = [
   { tier: "minute", keepNewest: 0, deletes: "all" },
 ];
 
-interface SpaceParts {
+export interface SpaceParts extends GrowthParts {
   readonly self: NodeId;
-  readonly file: HistoryFile;
   readonly segments: SegmentStore;
-  readonly index: SeriesIndex;
-  readonly clock: Clock;
   readonly clocks: OriginClocks;
-  retention(): Retention;
 }
 
 export class Space {
@@ -233,10 +221,8 @@ export class Space {
     if (days === Infinity) return { outlook: "enough", days_left: null };
     // If usage is far below the capacity, someone has freed space since the last deletion.
     const isFull = this.deletedSpans.length > 0 && bytes > capacity / 2;
-    if (isFull || days === undefined) {
-      return { outlook: isFull ? "full" : "unknown", days_left: null };
-    }
-    return { outlook: "filling", days_left: days };
+    if (isFull) return { outlook: "full", days_left: null };
+    return { outlook: days === undefined ? "unknown" : "filling", days_left: days ?? null };
   }
 
   private isShortOfSpace(): boolean {

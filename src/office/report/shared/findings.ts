@@ -5,35 +5,10 @@ import { type Degrees, fromCelsius } from "#base/language/degrees";
 import type { Formats } from "#base/language/formats";
 import { textsIn } from "#base/language/translate";
 import { localDate } from "#base/time/week";
-
-export const FINDING_TYPES = [
-  "gaps",
-  "bad-air",
-  "too-warm",
-  "too-cold",
-  "heated-empty",
-  "cooled-empty",
-  "heated-unused",
-  "cooled-unused",
-  "booked-empty",
-  "little-use",
-  "most-use",
-] as const;
-export type FindingType = (typeof FINDING_TYPES)[number];
-
-/**
- * Something notable in a report, such as rooms that were too cold. It names some rooms, each with a
- * value in hours ("h") or from 0 to 1 ("share"), and only counts the `other_rooms`.
- */
-interface Finding {
-  readonly type: FindingType;
-  readonly unit: "h" | "share";
-  readonly rooms: readonly { readonly name: string; readonly value: number }[];
-  readonly other_rooms: number;
-}
+import type { ReportDocument, ReportFinding } from "../schemas.ts";
 
 /** Returns a sentence such as "It was too cold in Lab for 12 hours and in 2 other rooms." */
-function findingSentence(finding: Finding, formats: Formats): string {
+function findingSentence(finding: ReportFinding, formats: Formats): string {
   const t = textsIn(formats.language, "findings");
   const rooms = finding.rooms.map(({ name, value }) => {
     if (finding.unit === "share") {
@@ -58,13 +33,7 @@ function findingSentence(finding: Finding, formats: Formats): string {
 interface Report {
   /** `data` is the fraction of the period for which there are readings. */
   readonly office: { readonly data: number | null };
-  readonly findings: readonly Finding[];
-}
-
-interface DatedReport extends Report {
-  readonly time_zone: string;
-  readonly from: string;
-  readonly until: string;
+  readonly findings: readonly ReportFinding[];
 }
 
 /**
@@ -80,7 +49,7 @@ export function findingSentences({ office, findings }: Report, formats: Formats)
 }
 
 /** Returns a heading with the report's dates, followed by a line for each finding. */
-export function reportSummary(report: DatedReport, formats: Formats): string {
+export function reportSummary(report: ReportDocument, formats: Formats): string {
   const dateOf = (wallMs: number) => formats.date(localDate(report.time_zone, wallMs), "digits");
   const fromMs = Date.parse(report.from);
   const first = dateOf(fromMs);
