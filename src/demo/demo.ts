@@ -11,7 +11,6 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { rootSocket } from "#api/http/root-socket";
 import { builtFile } from "#base/built-file";
-import type { NodeId } from "#base/id";
 import { listenError } from "#base/network/listen";
 import { type NamedColumns, parseCorrection } from "#base/readings/files/corrections";
 import { explanationText } from "#base/readings/files/explanation-text";
@@ -31,7 +30,7 @@ import type { OfficePlan } from "./offices/plan.ts";
 import { OFFICES, type OfficeSize } from "./offices/sizes.ts";
 import { HEATER } from "./offices/small.ts";
 import { writePast } from "./past.ts";
-import { PiProcess } from "./pi-process.ts";
+import { PiProcess, type PiProcessPlan } from "./pi-process.ts";
 import {
   addAdministrator,
   addDevices,
@@ -189,13 +188,8 @@ async function loadAndExplainRecording(
   return loadRecording(recording, corrections, { signal, stderr, explain });
 }
 
-interface PreparedPi {
-  readonly id: NodeId;
-  readonly name: string;
+interface PreparedPi extends Pick<PiProcessPlan, "id" | "name" | "board" | "rooms"> {
   readonly dataDir: string;
-  /** The path of the file that describes its emulated board. */
-  readonly board: string;
-  readonly rooms: readonly DemoRoom[];
 }
 
 /** Creates the data folders of the nodes, which then start as if they had run for weeks. */

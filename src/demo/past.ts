@@ -12,7 +12,6 @@
 
 import { createHash } from "node:crypto";
 import { groupBy } from "#base/group-by";
-import type { NodeId } from "#base/id";
 import { silentLog } from "#base/log";
 import { isBooleanKind } from "#base/readings/kind";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
@@ -23,8 +22,9 @@ import { SqliteHistory } from "#office/history/storage/file-sqlite";
 import { encodeSegment, type SeriesName } from "#office/history/storage/segment";
 import { spanStart, type Tier } from "#office/history/storage/tiers";
 import { isWorkday, meetingAt, unpluggedDays } from "./habits.ts";
-import type { DemoRoom, OfficeDay } from "./office-day.ts";
+import type { OfficeDay } from "./office-day.ts";
 import { PastActuator } from "./past-actuators.ts";
+import type { PiProcess } from "./pi-process.ts";
 
 /**
  * The time between readings in the recent past, which covers at least the last day. Raw readings
@@ -41,11 +41,7 @@ const DAY_STEP_MS = 30 * MINUTE_MS;
  */
 const HOLD_MS = HOUR_MS;
 
-export interface DemoPi {
-  readonly id: NodeId;
-  /** The rooms whose sensors this Pi reads. */
-  readonly rooms: readonly DemoRoom[];
-}
+export type DemoPi = Pick<PiProcess, "id" | "rooms">;
 
 /** Writes the office's past into a history file, as the nodes would have. */
 export function writePast(path: string, pis: readonly DemoPi[], day: OfficeDay): void {

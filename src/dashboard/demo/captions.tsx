@@ -28,7 +28,6 @@ export function Captions({ demo, servingPi }: { demo: DemoDocument; servingPi: s
     return t(count === 2 ? "bothAgreed" : "agreed", { count, span });
   };
 
-  const room = roomName(demo.emergencies?.room ?? "");
   const captionOf = ({
     type,
     node_name: pi = "",
@@ -37,29 +36,10 @@ export function Captions({ demo, servingPi }: { demo: DemoDocument; servingPi: s
     target_c = 0,
   }: CaptionEvent) => {
     const span = `${format.number(after_s, 1)}\u00a0s`;
-    return {
-      serving: t("serving", { pi }),
-      unplugged: t("unplugged", { pi }),
-      "plugged-in": t("pluggedIn", { pi }),
-      partitioned: t("wasPartitioned"),
-      healed: t("wasHealed"),
-      agreed: agreedCaption(count, span),
-      "halves-agreed": t("halvesAgreed", { span }),
-      "target-won": t("targetWon", {
-        room: roomName(demo.room),
-        target: format.temperature(target_c),
-      }),
-      "heater-left": t("heaterLeft"),
-      "heater-taken": t("heaterTaken", { pi }),
-      "wire-pulled": t("wirePulled", { pi }),
-      "wire-connected": t("wireConnected", { pi }),
-      "sensor-failed": t("sensorFailed", { pi }),
-      "sensor-recovered": t("sensorRecovered", { pi }),
-      "leak-started": t("leakStarted", { room }),
-      "leak-ended": t("leakEnded", { room }),
-      "overheating-started": t("overheatingStarted", { room }),
-      "overheating-ended": t("overheatingEnded", { room }),
-    }[type];
+    if (type === "agreed") return agreedCaption(count, span);
+
+    const room = roomName(type === "target-won" ? demo.room : (demo.emergencies?.room ?? ""));
+    return t(`events.${type}`, { pi, span, room, target: format.temperature(target_c) });
   };
 
   return (
