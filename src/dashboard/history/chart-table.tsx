@@ -1,7 +1,7 @@
 // Shows a chart's data as tables, one for each line, for people who can't see the chart.
 
 import type { ReadingKind } from "../texts/format.ts";
-import { useLocale, useTexts } from "../texts/locale.ts";
+import { useLocale } from "../texts/locale.ts";
 import type { ChartLine } from "./chart.tsx";
 
 interface Props {
@@ -10,8 +10,7 @@ interface Props {
 }
 
 export function ChartTable({ lines, kind }: Props) {
-  const { format } = useLocale();
-  const t = useTexts("common");
+  const { t, format } = useLocale();
   const title = t(`${kind}.title`, { ns: "kinds" });
   const text = (value: number | null) =>
     value === null ? "–" : format.mean(kind, format.toUserUnit(kind, value));
@@ -33,7 +32,7 @@ export function ChartTable({ lines, kind }: Props) {
           <tbody>
             {series.points.map(([atS, mean, lowest, highest]) => (
               <tr key={atS}>
-                <th scope="row">{format.dateTime(new Date(atS * 1_000).toISOString())}</th>
+                <th scope="row">{format.dateTime(atS * 1_000)}</th>
                 <td>{text(mean)}</td>
                 <td>{text(lowest)}</td>
                 <td>{text(highest)}</td>

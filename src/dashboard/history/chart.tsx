@@ -49,8 +49,6 @@ const LABEL_PX = { short: 50, long: 66 };
 const DRAG_PX_MIN = 8;
 /** The opacity of the shaded range (19 %), as the last two digits of a hex colour. */
 const BAND_ALPHA = "30";
-/** Each line has a column for its average, its lowest and its highest values. */
-const COLUMNS_PER_LINE = 3;
 /** The space above and below the values, as a fraction of their range. */
 const MARGIN = 0.08;
 
@@ -146,19 +144,18 @@ function buildSeries(
       const values = [...(plot.data[seriesIndex] ?? [])].flatMap((point) => point ?? []);
       return text(isPointedAt(plot) || values.length === 0 ? raw : pick(...values));
     };
-  const time = (_: uPlot, atS?: number | null) =>
-    atS ? format.dateTime(new Date(atS * 1_000).toISOString()) : "–";
+  const time = (_: uPlot, atS?: number | null) => (atS ? format.dateTime(atS * 1_000) : "–");
   const noPoints = { points: { show: false } };
 
-  const [times = [], ...columns] = chartColumns(lines, (raw) => format.toUserUnit(kind, raw));
-  const data = [times];
+  const times = listTimes(lines);
+  const data: Column[] = [times];
   const series: uPlot.Series[] = [{ label: t("time"), value: time, class: "unmarked" }];
   const bands: uPlot.Band[] = [];
 
-  for (const [index, { name }] of lines.entries()) {
+  for (const [index, { name, series: history }] of lines.entries()) {
     const { stroke, dash } = STROKES[index % STROKES.length] ?? STROKES[0];
     const line = { label: name, stroke: colour(stroke), value };
-    const [means = [], lowest = [], highest = []] = columns.slice(COLUMNS_PER_LINE * index);
+    const { means, lowest, highest } = alignSeries(history, times, canvas);
     data.push(means);
     if (bars !== undefined) {
       series.push({ ...line, ...noPoints, fill: line.stroke, width: 0, paths: bars });
@@ -187,7 +184,7 @@ function buildSeries(
     // Each point covers `stepS` seconds. Look up the target at the end of that step, so that the
     // last point shows the current target. The last step isn't over yet, so stop at `lastS`.
     const endOf = (atS: number) => Math.max(atS, Math.min(atS + stepS - 1, lastS));
-    data.push(times.map((atS) => targetAt(endOf(atS ?? 0))));
+    data.push(times.map((atS) => targetAt(endOf(atS))));
     series.push({ ...look, ...noPoints, label: canvas.t("target"), value });
   }
   return { data, series, bands };
@@ -286,29 +283,17 @@ function isPointedAt(plot: uPlot): boolean {
 
 type Column = (number | null)[];
 
-/**
- * Aligns the lines on a common time axis. Returns a column of times, followed by three columns for
- * each line: its average, lowest and highest values. Null marks a gap.
- */
-function chartColumns(lines: readonly ChartLine[], convert: (value: number) => number): Column[] {
-  const times = [...new Set(lines.flatMap(({ series }) => series.points.map(([atS]) => atS)))];
-  times.sort((left, right) => left - right);
-  const rows = new Map(times.map((atS, row) => [atS, row]));
+/** Returns the times at which any of the lines has a point, in ascending order. */
+function listTimes(lines: readonly ChartLine[]): number[] {
+  const times = new Set(lines.flatMap(({ series }) => series.points.map(([atS]) => atS)));
+  return [...times].sort((left, right) => left - right);
+}
 
-  const columns: Column[] = [times];
-  for (const { series } of lines) {
-    const values: Column[] = Array.from({ length: COLUMNS_PER_LINE }, () =>
-      new Array<number | null>(times.length).fill(null),
-    );
-    for (const [atS, ...point] of series.points) {
-      const row = rows.get(atS);
-      if (row === undefined) continue;
-      for (const [index, value] of point.entries()) {
-        const column = values[index];
-        if (column !== undefined && value !== null) column[row] = convert(value);
-      }
-    }
-    columns.push(...values);
-  }
-  return columns;
+/** Returns a series' values at these times, in the user's unit. Null marks a gap. */
+function alignSeries({ points }: RoomSeries, times: readonly number[], { kind, format }: Canvas) {
+  const byTime = new Map(points.map(([atS, ...values]) => [atS, values]));
+  const convert = (value: number | null) =>
+    value === null ? null : format.toUserUnit(kind, value);
+  const column = (index: number) => times.map((atS) => convert(byTime.get(atS)?.[index] ?? null));
+  return { means: column(0), lowest: column(1), highest: column(2) };
 }

@@ -2,6 +2,7 @@
 
 import { PERIODS } from "#base/time/period-lengths";
 import "./period.css";
+import type { ComponentProps } from "preact";
 import { useMemo } from "preact/hooks";
 import { setQuery, useQuery } from "../browser/address.ts";
 import { nodeNowMs } from "../browser/node-clock.ts";
@@ -83,25 +84,28 @@ export function PeriodChoice({ period, onChange }: Props) {
         onSelect={(length) => onChange({ ...period, length })}
       />
       <div>
-        <button
-          type="button"
-          class="secondary icon-button"
-          aria-label={t("earlier")}
-          onClick={() => endAt(endS - spanS)}
-        >
-          <Icon name="previous" />
-        </button>
+        <StepButton to="previous" onClick={() => endAt(endS - spanS)} />
         {dateField}
-        <button
-          type="button"
-          class="secondary icon-button"
-          aria-label={t("later")}
+        <StepButton
+          to="next"
           disabled={period.endS === undefined}
           onClick={() => endAt(endS + spanS)}
-        >
-          <Icon name="next" />
-        </button>
+        />
       </div>
     </div>
+  );
+}
+
+/** An arrow that leads to the previous or the next period. */
+export function StepButton({
+  to,
+  ...props
+}: ComponentProps<"button"> & { to: "previous" | "next" }) {
+  const t = useTexts("common");
+  const label = to === "previous" ? t("earlier") : t("later");
+  return (
+    <button type="button" class="secondary icon-button" aria-label={label} {...props}>
+      <Icon name={to} />
+    </button>
   );
 }

@@ -226,8 +226,8 @@ interface LegendProps {
 function Legend({ ranges, text }: LegendProps) {
   const tCommon = useTexts("common");
   const t = useTexts("compare");
-  const entry = (side: keyof typeof SIGNS, limits: readonly number[]) => {
-    const [limit, ...others] = new Set(limits.filter(Number.isFinite));
+  const entry = (side: keyof typeof SIGNS, end: keyof ComfortRange) => {
+    const [limit, ...others] = new Set(ranges.map((range) => range[end]).filter(Number.isFinite));
     if (limit === undefined) return null;
     return (
       <li>
@@ -237,14 +237,8 @@ function Legend({ ranges, text }: LegendProps) {
     );
   };
 
-  const above = entry(
-    "above",
-    ranges.map(({ high }) => high),
-  );
-  const below = entry(
-    "below",
-    ranges.map(({ low }) => low),
-  );
+  const above = entry("above", "high");
+  const below = entry("below", "low");
   return (
     <ul class="strip-legend" aria-label={t("legend")}>
       {below}

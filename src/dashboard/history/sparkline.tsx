@@ -6,7 +6,7 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import { nodeNowMs } from "../browser/node-clock.ts";
 import { useRead } from "../connection/use-read.ts";
-import { useLocale, useTexts } from "../texts/locale.ts";
+import { useLocale } from "../texts/locale.ts";
 import {
   historyHref,
   loadSeries,
@@ -46,8 +46,7 @@ type Subject = Pick<Props, "room" | "kind">;
 export function Sparkline({ room, kind, current, target }: Props) {
   const container = useRef<HTMLDivElement>(null);
   const series = useRecentSeries({ room, kind }, container);
-  const { format } = useLocale();
-  const t = useTexts("common");
+  const { t, format } = useLocale();
 
   const nowS = nodeNowMs() / 1_000;
   const past = (series?.points ?? []).filter(([atS]) => atS > nowS - DAY_S && atS < nowS);

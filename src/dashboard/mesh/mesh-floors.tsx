@@ -9,7 +9,7 @@ import type { LiveOffice } from "../connection/office.ts";
 import { floorTitle } from "../floors/floors.tsx";
 import { compareNames, roomName } from "../texts/format.ts";
 import { useTexts } from "../texts/locale.ts";
-import { arcPath, type PiConnection } from "./mesh-layout.ts";
+import { arcPath, listNeighbours, type PiConnection } from "./mesh-layout.ts";
 import { lookClass, type PicturedPi, PiLabel, PiSign } from "./pictured-pi.tsx";
 
 interface Props {
@@ -32,9 +32,7 @@ export function MeshFloors({ pis, connections, rooms, actionOf }: Props) {
   // Until the user chooses a Pi, select the one that the dashboard gets its data from.
   const chosen = pis.find(({ pi }) => pi.id === chosenId) ?? pis.find(({ isServing }) => isServing);
   const selectedId = chosen?.pi.id ?? "";
-  const neighbours = connections
-    .filter((connection) => connection.includes(selectedId))
-    .map(([first, second]) => (first === selectedId ? second : first));
+  const neighbours = listNeighbours(selectedId, connections);
   const container = useRef<HTMLDivElement>(null);
   const paths = useConnectionPaths(container, selectedId, neighbours);
 

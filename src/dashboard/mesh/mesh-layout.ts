@@ -154,3 +154,10 @@ export function workingConnections(
   }
   return connections;
 }
+
+/** Returns the IDs of the Pis that have a connection to this Pi. */
+export function listNeighbours(id: string, connections: readonly PiConnection[]): string[] {
+  return connections
+    .filter((ends) => ends.includes(id))
+    .map(([first, second]) => (first === id ? second : first));
+}

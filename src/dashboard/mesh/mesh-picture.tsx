@@ -6,13 +6,17 @@ import { useShared } from "../browser/shared.ts";
 import { useTexts } from "../texts/locale.ts";
 import "./mesh-picture.css";
 import type { ComponentChildren } from "preact";
-import { groupBy } from "#base/group-by";
 import type { MeshDocument, NodeDocument } from "#office/nodes/schemas";
 import { isOfficeLost, type LiveOffice } from "../connection/office.ts";
 import { useProblems } from "../problems/reader-problems.ts";
 import { compareNames } from "../texts/format.ts";
 import { MeshFloors } from "./mesh-floors.tsx";
-import { type PiConnection, RING_PIS_MAX, workingConnections } from "./mesh-layout.ts";
+import {
+  listNeighbours,
+  type PiConnection,
+  RING_PIS_MAX,
+  workingConnections,
+} from "./mesh-layout.ts";
 import { MeshRing } from "./mesh-ring.tsx";
 import type { PicturedPi, PiLook } from "./pictured-pi.tsx";
 
@@ -55,13 +59,6 @@ export function MeshPicture({ office, actionOf, partitioned, newConnections }: P
   const highlighted = connections.filter((connection) =>
     newConnections.some((added) => added.join() === connection.join()),
   );
-  const connectionsByPi = groupBy(
-    connections.flatMap(([first, second]) => [
-      { from: first, to: second },
-      { from: second, to: first },
-    ]),
-    ({ from }) => from,
-  );
 
   const inPartition = new Map(partitioned?.pis.map((pi) => [pi.id, pi]));
   const lookOf = ({ id, state }: NodeDocument): PiLook => {
@@ -75,8 +72,8 @@ export function MeshPicture({ office, actionOf, partitioned, newConnections }: P
       look: lookOf(pi),
       half: inPartition.get(pi.id)?.half,
       isServing: !isDisconnected && pi.id === mesh.self,
-      neighbours: (connectionsByPi.get(pi.id) ?? [])
-        .flatMap(({ to }) => nodes.get(to)?.name ?? [])
+      neighbours: listNeighbours(pi.id, connections)
+        .flatMap((id) => nodes.get(id)?.name ?? [])
         .sort(),
     }),
   );

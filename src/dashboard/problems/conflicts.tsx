@@ -44,7 +44,7 @@ interface PanelProps {
 function ConflictPanel({ conflict, office }: PanelProps) {
   const locale = useLocale();
   const t = useTexts("conflicts");
-  const title = useTitle(conflict);
+  const title = conflictTitle(conflict, locale.format.formats, locale.settings.degrees);
   const path = `${PATH}/${conflict.id}`;
 
   const describeValue = (side: "kept" | "lost") => {
@@ -83,9 +83,4 @@ function ConflictPanel({ conflict, office }: PanelProps) {
       </div>
     </article>
   );
-}
-
-function useTitle(conflict: ConflictDocument): string {
-  const { format, settings } = useLocale();
-  return conflictTitle(conflict, format.formats, settings.degrees);
 }

@@ -20,8 +20,8 @@ import { useRead } from "../connection/use-read.ts";
 import { floorsOf } from "../floors/floors.tsx";
 import { CatchUpNotice } from "../history/catch-up-notice.tsx";
 import { CsvButton } from "../history/csv-button.tsx";
-import { type Option, SecondaryButton, Segmented, Select } from "../parts/controls.tsx";
-import { Icon, type IconName } from "../parts/icon.tsx";
+import { StepButton } from "../history/period.tsx";
+import { type Option, Segmented, Select } from "../parts/controls.tsx";
 import { EmptyState, Loading, PageTitle } from "../parts/layout.tsx";
 import { roomText } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
@@ -73,7 +73,6 @@ export function ReportView({ office, period, floor }: Props) {
   const newest = findPeriod(`this-${length}`);
   const isCurrentPeriod = shownPeriod?.name === newest?.name;
 
-  const titleOf = useMemo(() => periodTitles(formats), [formats]);
   const space = useRead<HistorySpaceDocument>("/v1/history/space");
   const since = space.data?.since;
   const periods = useMemo(() => {
@@ -81,7 +80,7 @@ export function ReportView({ office, period, floor }: Props) {
     const listFrom = (first: ReportPeriod | undefined, direction: "previous" | "next") => {
       let next = first;
       for (let count = 0; next && count < PERIODS[length] && !listed.has(next.name); count++) {
-        listed.set(next.name, titleOf(next));
+        listed.set(next.name, periodTitle(next, formats));
         next = findPeriod(next[direction]);
       }
     };
@@ -91,7 +90,7 @@ export function ReportView({ office, period, floor }: Props) {
       listFrom(parsePeriod(`this-${length}`, "UTC", Math.min(nowMs, Date.parse(since))), "next");
     listFrom(shownPeriod, "previous");
     return [...listed].sort(([left], [right]) => right.localeCompare(left));
-  }, [newest?.name, shownPeriod?.name, since, titleOf]);
+  }, [newest?.name, shownPeriod?.name, since, formats]);
 
   const rooms = [...office.rooms.values()];
   const floors = floorsOf(rooms, t).filter(({ key }) => key !== "");
@@ -102,19 +101,12 @@ export function ReportView({ office, period, floor }: Props) {
   const open = (next: string, nextFloor = floor) => {
     location.hash = `#/report/${next}/${encodeURIComponent(nextFloor)}`;
   };
-  const stepButton = (to: string | undefined, label: string, icon: IconName) => (
-    <SecondaryButton
-      class="secondary icon-button"
-      aria-label={label}
-      disabled={!to}
-      onClick={() => to && open(to)}
-    >
-      <Icon name={icon} />
-    </SecondaryButton>
+  const stepButton = (to: "previous" | "next", name: string | undefined) => (
+    <StepButton to={to} disabled={!name} onClick={() => name && open(name)} />
   );
 
   const summary = [
-    shownPeriod && titleOf(shownPeriod),
+    shownPeriod && periodTitle(shownPeriod, formats),
     floor === "" ? t("allRooms") : shownFloor?.title,
     isCurrentPeriod && tReport("soFar"),
   ];
@@ -134,14 +126,14 @@ export function ReportView({ office, period, floor }: Props) {
           onSelect={(other) => open(`last-${other}`)}
         />
         <div class="steps">
-          {stepButton(shownPeriod?.previous, t("earlier"), "previous")}
+          {stepButton("previous", shownPeriod?.previous)}
           <Select
             aria-label={tReport(`lengths.${length}`)}
             options={periods}
             value={shownPeriod?.name}
             choose={open}
           />
-          {stepButton(isCurrentPeriod ? undefined : shownPeriod?.next, t("later"), "next")}
+          {stepButton("next", isCurrentPeriod ? undefined : shownPeriod?.next)}
         </div>
         {(floors.length > 1 || floor !== "") && (
           <Select
@@ -216,10 +208,9 @@ function Contents({ report }: { readonly report: ReportDocument }) {
   );
 }
 
-/** Returns a function that formats a period in UTC as "December 2026" or "14 Dec – 20 Dec 2026". */
-function periodTitles(formats: Formats): (period: ReportPeriod) => string {
-  return ({ name, fromMs, toMs }) =>
-    name.includes("W")
-      ? `${formats.date(fromMs)} – ${formats.date(toMs - 1, "dayAndYear")}`
-      : formats.date(fromMs, "month");
+/** Formats a period in UTC as "December 2026" or "14 Dec – 20 Dec 2026". */
+function periodTitle({ name, fromMs, toMs }: ReportPeriod, formats: Formats): string {
+  return name.includes("W")
+    ? `${formats.date(fromMs)} – ${formats.date(toMs - 1, "dayAndYear")}`
+    : formats.date(fromMs, "month");
 }

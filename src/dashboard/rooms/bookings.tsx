@@ -15,8 +15,7 @@ interface Props {
 
 /** Shows a status such as "Booked until 11:00". Renders nothing if the bookings are unknown. */
 export function BookingLine({ room, calendar }: Props & { readonly room: RoomDocument }) {
-  const { format } = useLocale();
-  const t = useTexts("common");
+  const { t, format } = useLocale();
   const text = useTimedText(() => {
     const until = bookedUntil(calendar);
     const from = calendar.bookings[0]?.from;
@@ -51,8 +50,7 @@ export function useFreeUntil(room: RoomDocument, calendar: BookingsDocument | un
 
 /** Lists today's current and upcoming bookings. If there are none, it shows the next booking. */
 export function BookingList({ calendar }: Props) {
-  const { format } = useLocale();
-  const t = useTexts("common");
+  const { t, format } = useLocale();
   const currentBooking = bookedUntil(calendar) === undefined ? undefined : calendar.bookings[0];
   const today = calendar.bookings.filter(
     (booking) => booking === currentBooking || format.isOfficeToday(booking.from),

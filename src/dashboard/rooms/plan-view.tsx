@@ -268,18 +268,17 @@ function classifyTrouble(room: RoomDocument, problems: ProblemList) {
 
 /** A room on the plan. It is a link, or in edit mode a button that can be moved. */
 function Pin({ room, position, mode, planBox, onMove, onDrop }: PinProps) {
-  const { format } = useLocale();
-  const t = useTexts("common");
+  const { t, format } = useLocale();
   const { temperature } = room.readings;
   const trouble = classifyTrouble(room, useProblems().inRoom(room.room));
 
-  const pointerPosition = (event: PointerEvent): PlanPlace | undefined => {
+  const reportPosition = (event: PointerEvent, report: (position: PlanPlace) => void) => {
     const box = planBox();
-    if (box === undefined) return undefined;
-    return clamp({
-      x: (event.clientX - box.left) / box.width,
-      y: (event.clientY - box.top) / box.height,
-    });
+    if (box === undefined) return;
+
+    const x = (event.clientX - box.left) / box.width;
+    const y = (event.clientY - box.top) / box.height;
+    report(clamp({ x, y }));
   };
 
   const critical = trouble === "critical" ? " critical" : "";
@@ -314,14 +313,9 @@ function Pin({ room, position, mode, planBox, onMove, onDrop }: PinProps) {
       title={t("moveRoom", { room: roomName(room.room) })}
       onPointerDown={(event) => event.currentTarget.setPointerCapture(event.pointerId)}
       onPointerMove={(event) => {
-        const moved = pointerPosition(event);
-        if (moved === undefined) return;
-        if (event.currentTarget.hasPointerCapture(event.pointerId)) onMove(moved);
+        if (event.currentTarget.hasPointerCapture(event.pointerId)) reportPosition(event, onMove);
       }}
-      onPointerUp={(event) => {
-        const dropped = pointerPosition(event);
-        if (dropped !== undefined) onDrop(dropped);
-      }}
+      onPointerUp={(event) => reportPosition(event, onDrop)}
       onKeyDown={(event) => {
         const step = ARROW_KEYS[event.key];
         if (step === undefined) return;

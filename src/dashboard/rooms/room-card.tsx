@@ -36,6 +36,7 @@ import { useShownRoom } from "./shown-rooms.ts";
 
 /** The kinds of reading that people look for most often. */
 const FIRST_KINDS: readonly ReadingKind[] = [
+  "temperature",
   "co2",
   "humidity",
   "sound",
@@ -43,10 +44,8 @@ const FIRST_KINDS: readonly ReadingKind[] = [
   "contact",
   "light",
 ];
-/** The order in which a room's readings are shown, after its temperature. */
-const KIND_ORDER: readonly ReadingKind[] = [
-  ...new Set([...FIRST_KINDS, ...ROOM_KINDS.filter((kind) => kind !== "temperature")]),
-];
+/** The order in which a room's readings are shown. */
+const KIND_ORDER = [...new Set([...FIRST_KINDS, ...ROOM_KINDS])];
 
 type RoomReading = RoomDocument["readings"][string];
 
@@ -301,7 +300,7 @@ function PresenceTag({ room }: { room: RoomDocument }) {
   );
 }
 
-interface KindReading {
+export interface KindReading {
   readonly kind: ReadingKind;
   readonly reading: RoomReading;
 }
@@ -318,7 +317,7 @@ export function shownReadings(
   const offline = problems.filter((problem) =>
     isOfType(problem, "pi-offline", "pi-stopped", "pi-restarting"),
   );
-  return (["temperature", ...KIND_ORDER] as const).flatMap((kind) => {
+  return KIND_ORDER.flatMap((kind) => {
     const reading = readings[kind];
     if (reading === undefined || kind === "motion") return [];
 
@@ -328,7 +327,7 @@ export function shownReadings(
 }
 
 /** Returns what a reading measures, such as "Humidity" or "Door". */
-function useReadingTitle({ kind, reading: { mounted_on } }: KindReading): string {
+export function useReadingTitle({ kind, reading: { mounted_on } }: KindReading): string {
   const t = useTexts("common");
   return mounted_on ? t(`contacts.${mounted_on}`) : t(`${kind}.title`, { ns: "kinds" });
 }
@@ -356,8 +355,7 @@ function OtherReading({
 }: KindReading & Pick<RoomRow, "room" | "problems">) {
   // If all of a room's readings are stale, the card only says so once.
   const isRoomStale = decideRoomLook(room, problems) === "silent";
-  const { format } = useLocale();
-  const t = useTexts("common");
+  const { t, format } = useLocale();
   const title = useReadingTitle({ kind, reading });
   return (
     <div class={reading.stale ? "stale" : undefined} title={sourceText(reading, format)}>
@@ -380,8 +378,7 @@ function OtherReading({
 
 /** Shows how long ago a room's last reading arrived. */
 export function SilentFor({ room }: Pick<RoomRow, "room">) {
-  const { format } = useLocale();
-  const t = useTexts("common");
+  const { t, format } = useLocale();
   const youngestS = Math.min(...Object.values(room.readings).map(({ age_s }) => age_s));
   const text = useTimedText((nowMs) =>
     t("noUpdateFor", { span: format.age(currentAge(youngestS, room.receivedMs, nowMs)) }),

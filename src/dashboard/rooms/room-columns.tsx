@@ -9,7 +9,7 @@ import { Sparkline } from "../history/sparkline.tsx";
 import { Icon } from "../parts/icon.tsx";
 import type { Column } from "../table/columns.ts";
 import { roomName } from "../texts/format.ts";
-import { useLocale, useTexts } from "../texts/locale.ts";
+import { useLocale } from "../texts/locale.ts";
 import { savingOf } from "../thermostats/badge.tsx";
 import {
   currentTemperature,
@@ -133,8 +133,7 @@ const DayCell = memo(function Day({ room }: Pick<RoomRow, "room">) {
 
 /** Says what a thermostat does, such as "Heating to 21.0°". */
 function ThermostatCell({ thermostat }: { readonly thermostat: ThermostatDocument }) {
-  const { format } = useLocale();
-  const t = useTexts("common");
+  const { t, format } = useLocale();
   const { state, action, setpoint, override } = thermostat;
   const value = setpoint === null ? undefined : format.temperature(setpoint);
 

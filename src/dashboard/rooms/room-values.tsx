@@ -6,11 +6,9 @@ import { listRuleMessages, type ProblemList, useProblems } from "../problems/rea
 import { findDiscomfort, isSuggestion } from "../problems/room-look.ts";
 import { type ReadingKind, roomName } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
-import { shownReadings } from "./room-card.tsx";
+import { type KindReading, shownReadings, useReadingTitle } from "./room-card.tsx";
 
 const DISCOMFORT_TONES = { stuffy: "warm", warm: "warm", cold: "cold" } as const;
-
-type KindReading = ReturnType<typeof shownReadings>[number];
 
 /**
  * Returns the readings of a room that get a tile and a chart, the main one first. These are the
@@ -64,13 +62,13 @@ function TileContent({ kind, reading, room }: KindReading & Pick<Props, "room">)
   const icon = kind === "temperature" ? "thermometer" : (mounted_on ?? kind);
   const discomfort = stale ? undefined : findDiscomfort(room, kind);
   const tone = stale ? "neutral" : discomfort && DISCOMFORT_TONES[discomfort];
+  const title = useReadingTitle({ kind, reading });
   const shown = format.value(kind, value);
 
   return (
     <>
       <span class="tile-title">
-        {isIcon(icon) && <Icon name={icon} />}{" "}
-        {mounted_on ? tCommon(`contacts.${mounted_on}`) : tCommon(`${kind}.title`, { ns: "kinds" })}
+        {isIcon(icon) && <Icon name={icon} />} {title}
       </span>{" "}
       <b class={tone && `tone-${tone}`} title={format.ago(age_s)}>
         {typeof value === "number" && shown}{" "}

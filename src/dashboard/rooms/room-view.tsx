@@ -1,6 +1,7 @@
 // The page of a single room, with its readings, chart, devices, thermostat and bookings.
 
 import "./room-view.css";
+import { useState } from "preact/hooks";
 import type { RoomDocument } from "#office/rooms/schemas";
 import { sensorName } from "#office/rooms/shared/sensor-name";
 import type { LiveOffice } from "../connection/office.ts";
@@ -20,11 +21,11 @@ import { type ReadingKind, roomName } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { Target, TargetActions } from "../thermostats/target.tsx";
 import { BookingList } from "./bookings.tsx";
-import { useRoomPanel } from "./edit-room.tsx";
 import { currentTemperature, RoomState } from "./room-card.tsx";
 import { chartedReadings, RoomValues } from "./room-values.tsx";
 
 const DeviceList = lazy(async () => (await import("../devices/device-list.tsx")).DeviceList);
+const RoomPanel = lazy(async () => (await import("./room-panel.tsx")).RoomPanel);
 const Thermostat = lazy(async () => (await import("../thermostats/thermostat.tsx")).Thermostat);
 const Week = lazy(async () => (await import("../thermostats/week.tsx")).Week);
 
@@ -51,7 +52,8 @@ function RoomPage({ office, document }: Props) {
   const t = useTexts("room-page");
   const { room, targets, followed_targets } = document;
   const problems = useProblems().inRoom(room);
-  const editing = useRoomPanel(office, document);
+  const mayEdit = may(useUser(), "administer");
+  const [isEditing, setEditing] = useState(false);
   const actuators = actuatorsIn(office, room);
   const thermostat = office.thermostats.get(room);
   const calendar = office.bookings.get(room);
@@ -77,13 +79,15 @@ function RoomPage({ office, document }: Props) {
         summary={<RoomFacts office={office} document={document} />}
       >
         <Menu label={t("actions")}>
-          {editing.open && <MenuItem onClick={editing.open}>{tCommon("editRoom")}</MenuItem>}
+          {mayEdit && <MenuItem onClick={() => setEditing(true)}>{tCommon("editRoom")}</MenuItem>}
           <a href={`/sign?room=${room}`} target="_blank" rel="noreferrer">
             {t("openDoorSign")}
           </a>
         </Menu>
       </PageTitle>
-      {editing.panel}
+      {mayEdit && isEditing && (
+        <RoomPanel office={office} room={document} close={() => setEditing(false)} />
+      )}
       <ProblemPanel
         problems={withoutStaleAlerts(problems).filter((problem) => !isSuggestion(problem))}
       />
@@ -162,8 +166,7 @@ function Sources({ document: { readings, occupancy } }: Pick<Props, "document">)
  * Shows the target of a room without a thermostat. A target that no rule uses can only be removed.
  */
 function RoomTarget({ document }: { document: RoomDocument }) {
-  const { format } = useLocale();
-  const t = useTexts("common");
+  const { t, format } = useLocale();
   const user = useUser();
   const { room, readings, targets, cleared, followed_targets } = document;
   if (!followed_targets.includes("temperature")) {

@@ -1,7 +1,6 @@
 // The door sign, which shows on a tablet whether one room is free. It is designed to be read from
 // three metres away, and to run unattended. The URL's `room` parameter selects the room.
 
-import { useTexts } from "../texts/locale.ts";
 import "./door-sign.css";
 import type { BookingsDocument } from "#office/calendars/schemas";
 import type { PlanDocument, RoomDocument } from "#office/rooms/schemas";
@@ -129,8 +128,7 @@ function decideSignState(
 function NearestRoom({ office, from }: { office: LiveOffice; from: RoomDocument }) {
   // A failure isn't shown, because the sign can also suggest a room without the plan.
   const places = useRead<PlanDocument>("/v1/plan", { everyMs: PLAN_MS }).data?.places ?? {};
-  const { format } = useLocale();
-  const t = useTexts("common");
+  const { t, format } = useLocale();
   const free = [...office.rooms.values()]
     .filter(({ state }) => state === "free")
     .map((room) => ({ room, calendar: office.bookings.get(room.room) }));
@@ -154,8 +152,7 @@ function NearestRoom({ office, from }: { office: LiveOffice; from: RoomDocument 
 
 /** Shows the room's temperature and CO₂. Stale readings are left out. */
 function Air({ room: { readings, out_of_range } }: { readonly room: RoomDocument }) {
-  const { format } = useLocale();
-  const t = useTexts("common");
+  const { t, format } = useLocale();
   const degrees = currentTemperature(readings.temperature);
   const co2 = readings.co2?.stale === false ? Number(readings.co2.value) : undefined;
   const isStuffy = out_of_range.includes("stuffy");

@@ -102,7 +102,7 @@ export function createFormat(
     /**
      * Like `clock`, but with the date instead of the weekday, and the year unless it's this year.
      */
-    dateTime: (at: string) =>
+    dateTime: (at: string | number) =>
       clockText(inOffice(at), (local) => {
         const isThisYear = local.getUTCFullYear() === inOffice(nodeNowMs()).getUTCFullYear();
         return formats.date(local, isThisYear ? "day" : "dayAndYear");

@@ -13,7 +13,7 @@ import { errorText, send, type WriteResult } from "../connection/requests.ts";
 import { may, useUser } from "../connection/user.ts";
 import { CardError, SecondaryButton, SmallButton } from "../parts/controls.tsx";
 import type { LocaleFormat } from "../texts/format.ts";
-import { useLocale, useTexts } from "../texts/locale.ts";
+import { useLocale } from "../texts/locale.ts";
 
 /**
  * The change per button press. It's large enough for people to feel and for a valve to maintain.
@@ -68,8 +68,7 @@ export function useRecentUndo(target: AnyTargetDocument | undefined): number | n
 
 /** Shows a room's target temperature, how far the room is from it, and buttons to change it. */
 export function Target({ room, target, temperature, scheduled, comfort, undo, action }: Props) {
-  const { format, settings } = useLocale();
-  const t = useTexts("common");
+  const { t, format, settings } = useLocale();
   const user = useUser();
   // The target that the user has chosen in °C, until the Pi confirms it.
   const [edited, setEdited] = useState<number | undefined>(undefined);
@@ -205,8 +204,7 @@ interface ActionsProps {
 
 /** Shows who set the target, with buttons to undo that change or to remove the target. */
 export function TargetActions({ room, target, dial }: ActionsProps) {
-  const { format } = useLocale();
-  const t = useTexts("common");
+  const { t, format } = useLocale();
   const [error, setError] = useState("");
   const { undo } = target;
   const conflictNote = concurrentText(target, t, format);
@@ -251,8 +249,7 @@ interface DifferenceProps extends Pick<Props, "action"> {
 }
 
 function Difference({ temperature, target, action }: DifferenceProps) {
-  const { format } = useLocale();
-  const t = useTexts("common");
+  const { t, format } = useLocale();
   // Compare the rounded values that are displayed, so that 22.0 is always 0.5 below 22.5.
   const [currentTenths = 0, targetTenths = 0] = [temperature, target].map((degC) =>
     Math.round(format.toUserUnit("temperature", degC) * 10),
