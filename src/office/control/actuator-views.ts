@@ -23,7 +23,7 @@ import { deviceSubject } from "../devices/status.ts";
 import { offlineNodes } from "../nodes/contact.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { nodeName, nodeRoom } from "../nodes/node-views.ts";
-import { offlineProblemId } from "../nodes/problems.ts";
+import { offlineProblemIds } from "../nodes/problems.ts";
 import type { RoomView } from "../rooms/views.ts";
 import { officeWeek } from "../settings/week.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
@@ -95,11 +95,7 @@ export function actuatorProblems(
   devices: Devices,
 ): readonly Problem[] {
   const { replica, use } = devices.context;
-  const offline = new Map(
-    use(nodesFeature)
-      .list()
-      .map((pi) => [pi.id, offlineProblemId(pi)]),
-  );
+  const offline = offlineProblemIds(use(nodesFeature).list());
 
   return actuators.flatMap(({ actuator: id, name, room, node: pi, requestFault, is_limited }) => {
     const cause = offline.get(pi);

@@ -21,7 +21,7 @@ import { ofTables } from "#mesh/tables/cached";
 import { offlineNodes } from "../nodes/contact.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { nodeName, nodeRoom } from "../nodes/node-views.ts";
-import { offlineProblemId, problemAt } from "../nodes/problems.ts";
+import { offlineProblemIds, problemAt } from "../nodes/problems.ts";
 import {
   type Device,
   deviceFault,
@@ -105,7 +105,7 @@ function judgeReadings({ role }: Device, readings: readonly LatestReading[] = []
  * because the Pi is reported instead.
  */
 export function deviceProblems(devices: Devices): readonly Problem[] {
-  const { replica } = devices.context;
+  const { replica, use } = devices.context;
   const reported = reportedDevices(replica);
   const suspects = allDevices(devices).filter(
     ({ id, pi }) => reported.has(id) || replica.isRetired(pi),
@@ -115,12 +115,8 @@ export function deviceProblems(devices: Devices): readonly Problem[] {
   );
   if (troubled.length === 0) return [];
 
-  const pis = new Map(
-    devices.context
-      .use(nodesFeature)
-      .list()
-      .map((pi) => [pi.id, pi]),
-  );
+  const pis = use(nodesFeature).list();
+  const offline = offlineProblemIds(pis);
 
   // If some Pi still reaches the MQTT broker, the Pis that can't are at fault, and not the broker.
   const lacksBroker = troubled.some(
@@ -132,7 +128,7 @@ export function deviceProblems(devices: Devices): readonly Problem[] {
     if (shownFault === undefined) return [];
 
     const subject = deviceSubject(device);
-    const reporter = server && pis.get(server);
+    const reporter = pis.find(({ id }) => id === server);
     if (reporter && isOfType(shownFault, "device-without-broker")) {
       const type = isBrokerReachable ? "pi-without-broker" : "broker-unreachable";
       const cause = problemAt(reporter, fault(type, { reason: diagnosisOfFault(shownFault) }));
@@ -141,12 +137,7 @@ export function deviceProblems(devices: Devices): readonly Problem[] {
 
     // If the device's own Pi is offline, that is the likely cause, because the Pi that took over
     // may be too far away.
-    const ownPi = pis.get(device.pi);
-    return problemOf(shownFault, {
-      subject,
-      room,
-      cause: failure && ownPi && offlineProblemId(ownPi),
-    });
+    return problemOf(shownFault, { subject, room, cause: failure && offline.get(device.pi) });
   });
 }
 

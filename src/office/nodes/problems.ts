@@ -58,9 +58,14 @@ export function problemAt(pi: Pick<NodeView, "id" | "name" | "room">, piFault: F
  * Returns the ID of the problem that says a Pi is offline, so that other problems can name it as
  * their cause. Returns undefined if the Pi is online.
  */
-export function offlineProblemId(pi: NodeView): string | undefined {
+function offlineProblemId(pi: NodeView): string | undefined {
   const offline = offlineFault(pi);
   return offline && problemId(offline, piSubject(pi));
+}
+
+/** Returns the `offlineProblemId` of each Pi, by the Pi's ID. */
+export function offlineProblemIds(pis: readonly NodeView[]) {
+  return new Map(pis.map((pi) => [pi.id, offlineProblemId(pi)]));
 }
 
 function offlineFault({ state, isRestarting }: NodeView): Fault | undefined {

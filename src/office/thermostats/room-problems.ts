@@ -9,7 +9,7 @@ import { devicesFeature } from "../devices/feature.ts";
 import { deviceOfSensor } from "../devices/shared/device-id.ts";
 import { deviceProblems } from "../devices/status.ts";
 import { nodesFeature } from "../nodes/feature.ts";
-import { offlineProblemId } from "../nodes/problems.ts";
+import { offlineProblemIds } from "../nodes/problems.ts";
 import { labelOf } from "../rooms/identity/namesakes.ts";
 import { sensorName } from "../rooms/shared/sensor-name.ts";
 import type { ReadingView, RoomView } from "../rooms/views.ts";
@@ -103,11 +103,7 @@ function roundedAgeS(ageMs: Millis): number {
 function causesOfStaleReadings({
   use,
 }: FeatureContext): (reading: ReadingView) => string | undefined {
-  const pis = new Map(
-    use(nodesFeature)
-      .list()
-      .map((pi) => [pi.id, offlineProblemId(pi)]),
-  );
+  const pis = offlineProblemIds(use(nodesFeature).list());
   const devices = new Map(
     deviceProblems(use(devicesFeature)).map((problem) => [problem.subject.id, problem.id]),
   );
