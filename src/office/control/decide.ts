@@ -19,7 +19,7 @@ import {
   conditionSchema,
   doubtAbout,
 } from "./inputs.ts";
-import { boundsOf, isInTime, isWanted, needsTime, type Standing, updateStanding } from "./rules.ts";
+import { boundsOf, findObstacle, type Standing, updateStanding } from "./rules.ts";
 import type { Reason } from "./shared/actuator-reason.ts";
 import {
   apartFromOpposite,
@@ -212,20 +212,11 @@ function checkRule(
   // The hours and the occupancy only matter while the value is beyond the rule's limits.
   if (limits.outcome !== "applies") return limits;
 
-  const { standing } = limits;
-  const { time } = facts;
-  if (needsTime(rule)) {
-    if (time === undefined) return { outcome: "unknown", reason: { type: "no-clock" }, standing };
-    if (!isInTime(rule, time)) return { outcome: "rests", reason: { type: "hours" }, standing };
-  }
+  const type = findObstacle(rule, facts, facts.time);
+  if (type === undefined) return limits;
 
-  const occupancyMatches = isWanted(rule, facts);
-  if (occupancyMatches === undefined) {
-    return { outcome: "unknown", reason: { type: "no-occupancy" }, standing };
-  }
-  if (occupancyMatches) return limits;
-  const found = rule.while === "occupied" ? "empty" : "occupied";
-  return { outcome: "rests", reason: { type: found }, standing };
+  const outcome = type === "no-clock" || type === "no-occupancy" ? "unknown" : "rests";
+  return { outcome, reason: { type }, standing: limits.standing };
 }
 
 /** Compares the room's reading with a rule's limits, ignoring its hours and the occupancy. */

@@ -5,12 +5,17 @@
 
 import type { Switched } from "#base/readings/actuator";
 import type { Millis } from "#base/time/time";
+import type { ControlPorts, Parting } from "./machine/control.ts";
 import {
   type ControlCore,
   type ManualOverride,
+  type OfficeEvent,
   trippedProtection,
   type Verdict,
 } from "./machine/core.ts";
+
+/** The events that every kind of machine accepts. */
+type CommonEvent = OfficeEvent | { type: "stop" } | { type: "close"; how: Parting; nowMs: Millis };
 
 type Transition<Machine, Event, Effect> = (
   machine: Machine,
@@ -19,14 +24,13 @@ type Transition<Machine, Event, Effect> = (
 
 /** Holds the state of a machine, feeds it events, and performs the effects that it returns. */
 export abstract class MachineShell<Machine extends ControlCore, Event, Effect> {
-  /**
-   * Subclasses store their last call to the device here, and wait for it before closing the device.
-   */
+  /** Subclasses store their last call to the device here, so that `close` can wait for it. */
   protected call: Promise<void> | undefined;
 
   constructor(
     protected machine: Machine,
-    private readonly transition: Transition<Machine, Event, Effect>,
+    private readonly transition: Transition<Machine, Event | CommonEvent, Effect>,
+    protected readonly ports: ControlPorts,
   ) {}
 
   get state(): Switched {
@@ -47,17 +51,25 @@ export abstract class MachineShell<Machine extends ControlCore, Event, Effect> {
     return trippedProtection(this.machine);
   }
 
+  handle(event: OfficeEvent): void {
+    this.dispatch(event);
+  }
+
+  /** Waits for the pending call, and releases the device. `how` says in which state to leave it. */
+  async close(how: Parting): Promise<void> {
+    this.dispatch({ type: "stop" });
+    await this.call;
+
+    const nowMs = this.ports.clock.monotonicMs();
+    for (const effect of this.advance({ type: "close", how, nowMs })) await this.perform(effect);
+  }
+
   /** Carries out one effect. It must not reject, but report a failure as an event. */
   protected abstract perform(effect: Effect): Promise<void> | undefined;
 
   /** Handles an event, and starts its effects. */
-  protected dispatch(event: Event): void {
+  protected dispatch(event: Event | CommonEvent): void {
     for (const effect of this.advance(event)) void this.perform(effect);
-  }
-
-  /** Handles an event, and waits for each of its effects before it starts the next. */
-  protected async dispatchAndWait(event: Event): Promise<void> {
-    for (const effect of this.advance(event)) await this.perform(effect);
   }
 
   /**
@@ -72,7 +84,7 @@ export abstract class MachineShell<Machine extends ControlCore, Event, Effect> {
     return verdict;
   }
 
-  private advance(event: Event): readonly Effect[] {
+  private advance(event: Event | CommonEvent): readonly Effect[] {
     const { machine, effects } = this.transition(this.machine, event);
     this.machine = machine;
     return effects;

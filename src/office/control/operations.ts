@@ -55,7 +55,6 @@ export const controlOperations: readonly Operation<Control>[] = [
         found,
         (current) => !actuators.hasPendingRequest(current),
         actuators,
-        call.context,
       );
       return documentsIn(call.context)(view);
     },
@@ -86,9 +85,7 @@ export const controlOperations: readonly Operation<Control>[] = [
       const afterRequest = orRefuse(actuators.find(before.room, before.actuator));
       const hasSwitched = (view: ActuatorView) =>
         !actuators.hasPendingRequest(view) && view.state === view.desired;
-      return documentsIn(context)(
-        await waitForActuator(afterRequest, hasSwitched, actuators, context),
-      );
+      return documentsIn(context)(await waitForActuator(afterRequest, hasSwitched, actuators));
     },
   }),
   operation({
@@ -120,8 +117,8 @@ async function waitForActuator(
   first: ActuatorView,
   isReady: (view: ActuatorView) => boolean,
   actuators: Actuators,
-  context: FeatureContext,
 ): Promise<ActuatorView> {
+  const { context } = actuators;
   let view = first;
   if (isReady(view)) return view;
 

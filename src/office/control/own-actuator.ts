@@ -7,13 +7,8 @@ import type { Switched } from "#base/readings/actuator";
 import type { Millis } from "#base/time/time";
 import type { ActuatorDriver, ActuatorStatus } from "#firmware-bridge/actuators/driver";
 import type { ActuatorPolicy, MeasuredFacts } from "./inputs.ts";
-import {
-  type ActuatorControl,
-  awaitAnswer,
-  type ControlPorts,
-  type Parting,
-} from "./machine/control.ts";
-import type { ActuatorMemory, OfficeEvent, Verdict } from "./machine/core.ts";
+import { type ActuatorControl, awaitAnswer, type ControlPorts } from "./machine/control.ts";
+import type { ActuatorMemory, Verdict } from "./machine/core.ts";
 import { dueInMs, faultOf, mayRun, statusOf } from "./machine/queries.ts";
 import { type DeviceTraits, initialMachine, type SwitchMachine } from "./machine/states.ts";
 import { type SwitchEffect, type SwitchMachineEvent, transition } from "./machine/transition.ts";
@@ -33,14 +28,14 @@ export class OwnActuator
   /** `former` is the state left by an earlier process, or by the device's previous Pi. */
   constructor(
     private readonly driver: ActuatorDriver,
-    private readonly ports: ControlPorts,
+    ports: ControlPorts,
     { safe, isJustAdded }: Pick<DeviceTraits, "safe" | "isJustAdded">,
     former?: ActuatorMemory,
   ) {
     const isReadable = driver.read !== undefined;
     const { hasTimer } = driver;
     const device = { safe, isJustAdded, isReadable, hasTimer, openedMs: ports.clock.monotonicMs() };
-    super(initialMachine(device, former), transition);
+    super(initialMachine(device, former), transition, ports);
   }
 
   /**
@@ -89,10 +84,6 @@ export class OwnActuator
     return faultOf(this.machine, this.nowMs());
   }
 
-  handle(event: OfficeEvent): void {
-    this.dispatch(event);
-  }
-
   /**
    * Makes a new decision, and reads or switches the device if that is due. `competitors` describes
    * other Pis that may be switching it, and `hasOtherState` means that it is neither on nor off.
@@ -113,12 +104,6 @@ export class OwnActuator
   dueMs(policy: ActuatorPolicy): Millis {
     const hasOtherState = this.driver.hasOtherState === true;
     return dueInMs(this.machine, { nowMs: this.nowMs(), policy, hasOtherState });
-  }
-
-  async close(how: Parting): Promise<void> {
-    this.dispatch({ type: "stop" });
-    await this.call;
-    await this.dispatchAndWait({ type: "close", how, nowMs: this.nowMs() });
   }
 
   protected perform(effect: SwitchEffect): Promise<void> | undefined {

@@ -13,13 +13,8 @@ import type {
 } from "#firmware-bridge/actuators/driver";
 import type { ActuatorRecord, UnitRecord } from "../devices/actuators/tables.ts";
 import type { ActuatorPolicy, MeasuredFacts } from "./inputs.ts";
-import {
-  type ActuatorControl,
-  awaitAnswer,
-  type ControlPorts,
-  type Parting,
-} from "./machine/control.ts";
-import type { ActuatorMemory, OfficeEvent, Verdict } from "./machine/core.ts";
+import { type ActuatorControl, awaitAnswer, type ControlPorts } from "./machine/control.ts";
+import type { ActuatorMemory, Verdict } from "./machine/core.ts";
 import { MachineShell } from "./machine-shell.ts";
 import {
   dueInMs,
@@ -51,13 +46,13 @@ export class OwnValve
    */
   constructor(
     private readonly driver: ValveDriver,
-    private readonly ports: ControlPorts,
+    ports: ControlPorts,
     former?: ActuatorMemory,
     row?: ActuatorRecord,
   ) {
     // Only the drivers of air conditioners have `turnOff`.
     const type = driver.turnOff === undefined ? "valve" : "unit";
-    super(initialMachine(type, ports.clock.monotonicMs(), former, row), transition);
+    super(initialMachine(type, ports.clock.monotonicMs(), former, row), transition, ports);
   }
 
   get sent(): Switched | undefined {
@@ -104,10 +99,6 @@ export class OwnValve
     return faultOf(this.machine);
   }
 
-  handle(event: OfficeEvent): void {
-    this.dispatch(event);
-  }
-
   check(policy: ActuatorPolicy, measured: MeasuredFacts): Verdict {
     const nowMs = this.ports.clock.monotonicMs();
     return this.dispatchCheck({ type: "check", policy, measured, nowMs });
@@ -116,13 +107,6 @@ export class OwnValve
   /** Returns the milliseconds until the next check is needed. */
   dueMs(): Millis {
     return dueInMs(this.machine);
-  }
-
-  /** Waits for the pending call, and releases the device. `how` says in which state to leave it. */
-  async close(how: Parting): Promise<void> {
-    this.dispatch({ type: "stop" });
-    await this.call;
-    await this.dispatchAndWait({ type: "close", how });
   }
 
   protected perform(effect: ValveEffect): Promise<void> | undefined {

@@ -131,3 +131,18 @@ export function isWanted(rule: Rule, { occupancy }: RoomFacts): boolean | undefi
   const isOccupied = occupancy.state === "taken";
   return rule.while === "occupied" ? isOccupied : !isOccupied;
 }
+
+type Obstacle = "no-clock" | "hours" | "no-occupancy" | "empty" | "occupied" | undefined;
+
+/** Returns why the time or the room's occupancy keeps a rule from applying, if either does. */
+export function findObstacle(rule: Rule, facts: RoomFacts, time: RuleTime | undefined): Obstacle {
+  if (needsTime(rule)) {
+    if (time === undefined) return "no-clock";
+    if (!isInTime(rule, time)) return "hours";
+  }
+
+  const matchesOccupancy = isWanted(rule, facts);
+  if (matchesOccupancy === undefined) return "no-occupancy";
+  if (matchesOccupancy) return undefined;
+  return rule.while === "occupied" ? "empty" : "occupied";
+}

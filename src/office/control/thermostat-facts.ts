@@ -150,7 +150,8 @@ export function findRoomNeed(
 
   // The reason "needed" means that a shared device is running for the room that the reason names.
   const key = reason.type === "needed" ? reason.room : ownRoom;
-  const room = labelOf(rooms.find((view) => view.room === key) ?? { room: key });
+  const view = rooms.find((candidate) => candidate.room === key);
+  const room = labelOf(view ?? { room: key });
   if (reason.type === "thermostat" || reason.type === "frost") {
     // Frost protection has no target, so its room never counts as warm enough.
     const setpoint = "target" in reason ? reason.target : Infinity;
@@ -158,9 +159,7 @@ export function findRoomNeed(
   }
 
   if (reason.type === "unit") {
-    const temperature = trustedTemperature(
-      rooms.find((view) => view.room === key) ?? { readings: [] },
-    );
+    const temperature = view && trustedTemperature(view);
     // The unit regulates itself, so we allow it to settle 1 °C short of the target.
     const setpoint = reason.target + (kind === "cooling" ? 1 : -1);
     return temperature === undefined ? undefined : { kind, room, temperature, setpoint };
@@ -195,9 +194,9 @@ function roomInputs({ use }: FeatureContext, served: ServedDevice, room: string)
     .filter(({ kind }) => kind === "temperature")
     .map((reading) => readingFact(reading, served));
 
-  const fresh = readings.find(({ stale, doubt }) => !stale && doubt === undefined);
-  if (thermostat && fresh && !facts.isEarly) {
-    const { state } = decideAim(thermostat, facts, { temperature: +fresh.value, isHeating: false });
+  const temperature = trustedTemperature({ readings });
+  if (thermostat && temperature !== undefined && !facts.isEarly) {
+    const { state } = decideAim(thermostat, facts, { temperature, isHeating: false });
     if (state === "early") thermostats.beginEarlyStart(room);
   }
 

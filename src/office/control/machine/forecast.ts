@@ -12,10 +12,10 @@ import { type Kind, unitOf } from "#base/readings/kind";
 import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { instant } from "#feature/fields";
 import { decideAim } from "../../thermostats/aim.ts";
-import type { AwaitedEvent, NextChange, Threshold } from "../../thermostats/shared/next-change.ts";
+import type { NextChange, Threshold } from "../../thermostats/shared/next-change.ts";
 import { decide, overrideIn } from "../decide.ts";
 import type { ActuatorPolicy, Condition, ControlFacts } from "../inputs.ts";
-import { boundsOf, isInTime, isWanted, needsTime } from "../rules.ts";
+import { boundsOf, findObstacle, needsTime } from "../rules.ts";
 import {
   CHANGEOVER_MS,
   thermostatDesiredState,
@@ -28,6 +28,34 @@ const RUN_END_NEAR_MS = HOUR_MS;
 /** We search for thresholds in steps of 0.01 °C, up to 100 °C from the room's temperature. */
 const STEPS_PER_DEGREE = 100;
 const STEPS_MAX = 100 * STEPS_PER_DEGREE;
+
+/** The forecasts that depend on nothing but the reason for the decision. */
+const FIXED_FORECASTS = {
+  "thermostat-off": { type: "thermostat-turned-on", to: "on" },
+  "left-alone": { type: "thermostat-turned-on" },
+  valve: { type: "thermostat-changed" },
+  "other-mode": { type: "thermostat-changed" },
+  // These two are about a shared device, such as a boiler.
+  needed: { type: "no-room-needs-it", to: "off" },
+  "not-needed": { type: "room-needs-it", to: "on" },
+  "opposite-unknown": { type: "opposite-reachable", to: "on" },
+  hours: { type: "hours-begin", to: "on" },
+  occupied: { type: "room-empty", to: "on" },
+  empty: { type: "room-occupied", to: "on" },
+  tripped: { type: "trip-reset", to: "on" },
+  // A device that is off only has this reason if its maximum run time is zero.
+  "max-run-time": { type: "max-run-time-raised", to: "on" },
+
+  "no-reading": { type: "fresh-reading" },
+  stale: { type: "fresh-reading" },
+  simulated: { type: "real-reading" },
+  "no-occupancy": { type: "occupancy-known" },
+  "no-clock": { type: "clock-set" },
+  "no-target": { type: "target-set" },
+  "no-rule": { type: "manual-or-rule" },
+  offline: { type: "pi-answers" },
+  asked: { type: "pi-answers" },
+} as const satisfies Record<string, NextChange>;
 
 /** A decision, and everything else that its forecast depends on. */
 export interface Situation extends Verdict {
@@ -67,7 +95,7 @@ function situationAfterSwitching(situation: Situation): Situation {
   return { ...situation, facts, decision: decide(situation.policy, facts) };
 }
 
-/** Maps the reason to the event that ends it. The compiler requires a case for every reason. */
+/** Maps the reason to the event that ends it. The compiler checks that every reason has one. */
 function predictChange(situation: Situation): NextChange {
   const { policy, facts, decision } = situation;
   const { reason } = decision;
@@ -102,50 +130,10 @@ function predictChange(situation: Situation): NextChange {
 
     case "window":
       return predictWithWindowClosed(situation) ?? { type: "window-closed", to };
-    case "thermostat-off":
-      return { type: "thermostat-turned-on", to };
-    case "left-alone":
-      return { type: "thermostat-turned-on" };
-    case "valve":
-    case "other-mode":
-      return { type: "thermostat-changed" };
-    // These two are about a shared device, such as a boiler.
-    case "needed":
-      return { type: "no-room-needs-it", to };
-    case "not-needed":
-      return { type: "room-needs-it", to };
     case "opposite":
       return { type: policy.kind === "heating" ? "cooling-stopped" : "heating-stopped", to };
-    case "opposite-unknown":
-      return { type: "opposite-reachable", to };
-    case "hours":
-      return { type: "hours-begin", to };
-    case "occupied":
-      return { type: "room-empty", to };
-    case "empty":
-      return { type: "room-occupied", to };
-    case "tripped":
-      return { type: "trip-reset", to };
-    case "max-run-time":
-      // A device that is off only has this reason if its maximum run time is zero.
-      return { type: "max-run-time-raised", to };
-
-    case "no-reading":
-    case "stale":
-      return { type: "fresh-reading" };
-    case "simulated":
-      return { type: "real-reading" };
-    case "no-occupancy":
-      return { type: "occupancy-known" };
-    case "no-clock":
-      return { type: "clock-set" };
-    case "no-target":
-      return { type: "target-set" };
-    case "no-rule":
-      return { type: "manual-or-rule" };
-    case "offline":
-    case "asked":
-      return { type: "pi-answers" };
+    default:
+      return FIXED_FORECASTS[reason.type];
   }
 }
 
@@ -298,8 +286,8 @@ function startOfRule(situation: Situation, kind: Kind, value: number): NextChang
   if (Number.isFinite(below)) return { ...threshold(kind, "below", below), to: "on" };
 
   // No value would activate a rule right now, so we report the obstacle instead.
-  const [obstacle] = rules.flatMap((rule) => obstacleTo(rule, facts) ?? []);
-  return { type: obstacle ?? "manual-or-rule" };
+  const [obstacle] = rules.flatMap((rule) => findObstacle(rule, facts, facts.time) ?? []);
+  return { type: FIXED_FORECASTS[obstacle ?? "no-rule"].type };
 }
 
 /** Returns the threshold at which the last active rule for this kind of reading stops applying. */
@@ -334,18 +322,5 @@ function endOfRule({ policy, facts }: Situation): NextChange {
 
 /** Whether the time and the room's occupancy allow a rule to apply. */
 function isAllowedNow(rule: Condition, facts: ControlFacts): boolean {
-  return obstacleTo(rule, facts) === undefined;
-}
-
-/** Returns the event that must happen before a rule can apply, or undefined if it can apply now. */
-function obstacleTo(rule: Condition, facts: ControlFacts): AwaitedEvent | undefined {
-  if (needsTime(rule)) {
-    if (facts.time === undefined) return "clock-set";
-    if (!isInTime(rule, facts.time)) return "hours-begin";
-  }
-
-  const matchesOccupancy = isWanted(rule, facts);
-  if (matchesOccupancy === undefined) return "occupancy-known";
-  if (matchesOccupancy) return undefined;
-  return rule.while === "occupied" ? "room-occupied" : "room-empty";
+  return findObstacle(rule, facts, facts.time) === undefined;
 }

@@ -4,7 +4,7 @@
 // 21 °C is sent as 24 °C.
 
 import { MINUTE_MS, type Millis } from "#base/time/time";
-import type { ClimateJob } from "#firmware-bridge/actuators/driver";
+import type { ClimateJob, ValveStatus } from "#firmware-bridge/actuators/driver";
 
 /** The largest shift in either direction, in °C. */
 const SHIFT_MAX = 6;
@@ -27,9 +27,7 @@ export interface ValveRoom {
   readonly target: number | undefined;
   readonly temperature: number | undefined;
   /** The report of the valve or air conditioner itself, or undefined if there is none. */
-  readonly valve:
-    | { readonly temperature: number | undefined; readonly isHeating: boolean | undefined }
-    | undefined;
+  readonly valve: Pick<ValveStatus, "temperature" | "isHeating"> | undefined;
 }
 
 export interface Shift {
