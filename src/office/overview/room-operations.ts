@@ -7,12 +7,13 @@ import { ROOM_NAME_PATTERN } from "#base/text/room-name";
 import { described, list, optionalField, roomParameter, textParameter } from "#feature/fields";
 import { type Operation, operation } from "#feature/operation";
 import { placeFilter } from "#feature/place-filter";
-import { type RoomFields, roomChange } from "../rooms/changes.ts";
+import { roomChange } from "../rooms/changes.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { findRoom } from "../rooms/find-room.ts";
 import { planRoomAddition, planRoomDeletion } from "../rooms/room-lifecycle.ts";
 import { knownView } from "../rooms/room-of-request.ts";
 import { newRoomBody, roomDocument, roomSchema, roomSettingsBody } from "../rooms/schemas.ts";
+import type { RoomDetails } from "../rooms/views.ts";
 import type { RoomOverview } from "./rooms.ts";
 
 /** "library" is the example in the API's documentation, where an earlier example adds that room. */
@@ -69,7 +70,7 @@ export const roomDocumentOperations: readonly Operation<{ rooms: RoomOverview }>
         rooms,
       );
       const stored = { name, floor, building, bookable, comfort_range };
-      const fields = mergePatch(stored, body) as RoomFields;
+      const fields = mergePatch(stored, body) as RoomDetails;
       await caller.change([roomChange({ room }, fields)]);
       return roomDocument(knownView(room, rooms));
     },

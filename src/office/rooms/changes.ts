@@ -4,11 +4,10 @@ import { base64urlnopad } from "@scure/base";
 import type { Change } from "#base/change";
 import type { Kind } from "#base/readings/kind";
 import { nameOfRoomKey } from "#base/text/room-name";
-import type { ComfortSettings } from "#config/shared/comfort-range";
 import type { PlanPicture, RoomDocument } from "./schemas.ts";
 import { PART_BYTES_MAX, PICTURES_MAX } from "./shared/plan-limits.ts";
 import { picturePartTable, pictureTable, roomTable, targetTable } from "./tables.ts";
-import type { KnownRoom } from "./views.ts";
+import type { KnownRoom, RoomDetails } from "./views.ts";
 
 /** A target in the standard unit for its kind, or null for no target. */
 type TargetValue = number | boolean | null;
@@ -37,14 +36,8 @@ export function targetChange(
   );
 }
 
-/** The settings of a room that a person has entered. */
-export type RoomFields = { readonly [F in "name" | "floor" | "building"]?: string | undefined } & {
-  readonly bookable?: boolean | undefined;
-  readonly comfort_range?: Partial<ComfortSettings> | undefined;
-};
-
 /** Returns a change to a room's settings. An omitted field keeps its value, and "" clears it. */
-export function roomChange(room: KnownRoom | RoomDocument, changed: RoomFields): Change {
+export function roomChange(room: KnownRoom | RoomDocument, changed: RoomDetails): Change {
   // Don't store a name that can be derived from the key, such as "Lab" from `lab`.
   const customName = room.name === nameOfRoomKey(room.room) ? "" : room.name;
   const { name = customName, floor = room.floor, building = room.building } = changed;

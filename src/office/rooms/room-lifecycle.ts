@@ -20,8 +20,8 @@ import { piTable } from "../nodes/tables.ts";
 import { settingRemoval } from "../settings/changes.ts";
 import { settingsTable } from "../settings/tables.ts";
 import { roomChange } from "./changes.ts";
-import { findRoom, haveSameName } from "./find-room.ts";
-import { checkNameIsUnambiguous } from "./identity/ambiguity.ts";
+import { haveSameName } from "./find-room.ts";
+import { findUnambiguousRoom } from "./identity/ambiguity.ts";
 import {
   contradicts,
   freeKey,
@@ -168,13 +168,12 @@ export function planRoomAddition(wanted: NewRoom, rooms: KnownRooms): RoomChange
  * result includes the changes that add it. Throws `Refused` if several rooms have the name.
  */
 export function findOrAddRoom(text: string, rooms: KnownRooms): RoomChanges {
-  const found = findRoom(text, rooms.known());
+  const found = findUnambiguousRoom(text, rooms.known());
   if (found !== undefined) {
     checkNotDeleted(text, rooms);
     return { room: found, changes: [] };
   }
 
-  checkNameIsUnambiguous(text, rooms.known());
   const { name, ...place } = parseNameAndPlace(text, rooms.known());
   const room = newRoomKey(name, place, rooms);
   const added = roomChange({ room }, room === name ? place : { name, ...place });

@@ -6,8 +6,8 @@ import { refusal } from "#base/problems/refusals";
 import { isRoomName, ROOM_NAME_LENGTH_MAX } from "#base/text/room-name";
 import { wordsOf } from "#base/text/words";
 import { Refused } from "#feature/operation";
-import { findRoom, RoomFinder } from "./find-room.ts";
-import { checkNameIsUnambiguous } from "./identity/ambiguity.ts";
+import { RoomFinder } from "./find-room.ts";
+import { findUnambiguousRoom } from "./identity/ambiguity.ts";
 import { labelOf } from "./identity/namesakes.ts";
 import { parseNameAndPlace } from "./identity/new-room.ts";
 import type { Rooms } from "./office-rooms.ts";
@@ -22,11 +22,8 @@ export function knownRoom(text: string, rooms: Pick<Rooms, "known" | "isDeleted"
   checkNotDeleted(text, rooms);
 
   const allRooms = rooms.known();
-  const found = findRoom(text, allRooms);
+  const found = findUnambiguousRoom(text, allRooms);
   if (found !== undefined) return found;
-
-  // `findRoom` also finds nothing if several rooms have the name. That case has its own error.
-  checkNameIsUnambiguous(text, allRooms);
 
   const matches = new RoomFinder(allRooms).match(wordsOf(text)).slice(0, LISTED_MAX);
   const similar = allRooms
@@ -61,9 +58,7 @@ export function knownView<View extends RoomView>(
 export function presentOrFormerRoom(text: string, rooms: Rooms): string {
   if (rooms.isDeleted(text)) return text;
 
-  const known = rooms.known();
-  checkNameIsUnambiguous(text, known);
-  return findRoom(text, known) ?? text;
+  return findUnambiguousRoom(text, rooms.known()) ?? text;
 }
 
 /** Returns the key of an existing room, or chooses a key for a new room and saves its name. */
@@ -71,10 +66,9 @@ export function findOrCreateRoom(text: string, rooms: Rooms): string {
   checkNotDeleted(text, rooms);
 
   const known = rooms.known();
-  const found = findRoom(text, known);
+  const found = findUnambiguousRoom(text, known);
   if (found !== undefined) return found;
 
-  checkNameIsUnambiguous(text, known);
   if (!isRoomName(text)) {
     throw new Refused(400, refusal("room-name-invalid", { max: ROOM_NAME_LENGTH_MAX }));
   }

@@ -285,13 +285,12 @@ export const roomSchema = v.object({
 });
 export type RoomDocument = v.InferOutput<typeof roomSchema>;
 
+const placeMessage = refusalMessage("place-name", { max: PLACE_LENGTH_MAX });
+
 export const floorOrBuilding = v.pipe(
   v.string(),
-  v.maxLength(PLACE_LENGTH_MAX, refusalMessage("place-name", { max: PLACE_LENGTH_MAX })),
-  v.check(
-    (text) => PLACE_PATTERN.test(text),
-    refusalMessage("place-name", { max: PLACE_LENGTH_MAX }),
-  ),
+  v.maxLength(PLACE_LENGTH_MAX, placeMessage),
+  v.check((text) => PLACE_PATTERN.test(text), placeMessage),
 );
 
 const newRoom = v.strictObject({

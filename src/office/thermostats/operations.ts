@@ -11,9 +11,9 @@ import { placeFilter } from "#feature/place-filter";
 import { roomsFeature } from "../rooms/feature.ts";
 import { knownRoom } from "../rooms/room-of-request.ts";
 import { targetTable } from "../rooms/tables.ts";
-import { thermostatTable } from "../rooms/targets/tables.ts";
+import { type Field, type ThermostatValue, thermostatTable } from "../rooms/targets/tables.ts";
 import { settingsFeature } from "../settings/feature.ts";
-import { presetChange, shownComfortChanges } from "./changes.ts";
+import { presetChange } from "./changes.ts";
 import { type ThermostatDocument, thermostatBody, thermostatSchema } from "./schemas.ts";
 import type { Thermostats } from "./thermostats.ts";
 
@@ -57,7 +57,6 @@ export const thermostatOperations: readonly Operation<Thermostats>[] = [
       // Refuse a mode that the room's devices don't support.
       orRefuse(thermostats.check(room, mode));
 
-      const next = { ...current, mode: mode ?? current.mode };
       // The current target, or null. A change that ends it stores this value, so that it can be
       // undone.
       const todaysTarget = context
@@ -65,29 +64,32 @@ export const thermostatOperations: readonly Operation<Thermostats>[] = [
         .targets.valueForUndo(room, "temperature", undefined);
 
       const changes: Change[] = [];
+      const setField = (field: Field, value: ThermostatValue | undefined) =>
+        changes.push(thermostatTable.change({ room, field }, value));
+
       // Visitors can't change the mode. However, when the `ask` feature offers a preset, its
       // request also repeats the current mode. Ignore that mode, so that the request isn't refused.
       const isRepeatedMode =
         caller.kind === "visitor" && preset !== undefined && mode === current.mode;
-      if (mode !== undefined && !isRepeatedMode)
-        changes.push(thermostatTable.change({ room, field: "mode" }, mode));
-      // A new comfort temperature ends today's target, unless the preset below replaces it anyway.
-      if (comfort !== undefined)
-        changes.push(...shownComfortChanges(next, comfort, preset ? null : todaysTarget));
-      if (comfort_cooling !== undefined)
-        changes.push(thermostatTable.change({ room, field: "comfort_cooling" }, comfort_cooling));
-      if (standby_offset !== undefined)
-        changes.push(thermostatTable.change({ room, field: "standby_offset" }, standby_offset));
+      if (mode !== undefined && !isRepeatedMode) setField("mode", mode);
+
+      if (comfort !== undefined) {
+        // Set the comfort temperature that the thermostat shows, which may be the one for cooling.
+        const showsCooling = (mode ?? current.mode) === "cool" || !current.modes.includes("heat");
+        setField(showsCooling ? "comfort_cooling" : "comfort", comfort);
+
+        // Today's target would hide the new temperature, so the comfort preset replaces it, unless
+        // the request has a preset of its own.
+        if (!preset && todaysTarget !== null)
+          changes.push(presetChange(room, "comfort", todaysTarget));
+      }
+
+      if (comfort_cooling !== undefined) setField("comfort_cooling", comfort_cooling);
+      if (standby_offset !== undefined) setField("standby_offset", standby_offset);
       if (preset)
         changes.push(presetChange(room, preset === "schedule" ? undefined : preset, todaysTarget));
-      if (hours === null) changes.push(thermostatTable.change({ room, field: "hours" }, undefined));
-      if (hours)
-        changes.push(
-          thermostatTable.change(
-            { room, field: "hours" },
-            patchHours(current.hours, hours, context),
-          ),
-        );
+      if (hours === null) setField("hours", undefined);
+      if (hours) setField("hours", patchHours(current.hours, hours, context));
 
       await caller.change(changes);
       return thermostatOf(room, thermostats);

@@ -4,7 +4,7 @@ import "#firmware-bridge/mqtt/climate";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { WEEKDAYS } from "#base/time/week";
 import type { ActuatorDocument } from "#office/control/schemas";
-import { comfortChanges } from "#office/thermostats/changes";
+import { thermostatTable } from "#office/rooms/targets/tables";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { FakeAirConditioner } from "../../support/fakes/air-conditioner.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
@@ -179,7 +179,7 @@ test("an on/off cooler uses the comfort temperature for cooling, never the one f
   assert.equal(await coolsTo(), 24);
   await lab.setOffice({ thermostat: { comfort: 22 } });
   assert.equal(await coolsTo(), 24);
-  await lab.change(comfortChanges("lab", 23));
+  await lab.change([thermostatTable.change({ room: "lab", field: "comfort" }, 23)]);
   assert.equal(await coolsTo(), 24);
 
   await set({ mode: "heat", comfort: 20 });

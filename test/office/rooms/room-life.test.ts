@@ -7,7 +7,6 @@ import type { RoomDocument } from "#office/rooms/schemas";
 import { placeTable } from "#office/rooms/tables";
 import { thermostatTable } from "#office/rooms/targets/tables";
 import { settingsFeature } from "#office/settings/feature";
-import { comfortChanges } from "#office/thermostats/changes";
 import { withoutProtective } from "../../support/default-rules.ts";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 
@@ -73,7 +72,7 @@ test("deleting a room removes everything that was set for it", async (context) =
   await pi.change([heaterIn("hall", pi)]);
   await pi.change([
     thermostatTable.change({ room: "hall", field: "mode" }, "heat"),
-    ...comfortChanges("hall", 23),
+    thermostatTable.change({ room: "hall", field: "comfort" }, 23),
     placeTable.change("hall", { x: 0.5, y: 0.5 }),
     calendarTable.change({ room: "hall" }, "https://calendar.example/hall.ics"),
   ]);

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { DAY_MS, MINUTE_MS, SECOND_MS, WALL_MS_MAX } from "#base/time/time";
 import { THERMOSTAT_FIELDS, thermostatTable } from "#office/rooms/targets/tables";
-import { comfortChanges, presetChange } from "#office/thermostats/changes";
+import { presetChange } from "#office/thermostats/changes";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { MemoryOffice } from "../../support/memory-office.ts";
 
@@ -81,7 +81,10 @@ test("a clock that is set ahead does not stop an administrator from ending a tar
   await lab.call(TARGET, { value: 28 }, VISITOR);
   hall.host.parts.clock.step(2 * DAY_MS);
   await compareClocks();
-  await lab.change([...comfortChanges("lab", 19), presetChange("lab", undefined, 28)]);
+  await lab.change([
+    thermostatTable.change({ room: "lab", field: "comfort" }, 19),
+    presetChange("lab", undefined, 28),
+  ]);
 });
 
 test("a false frost reading can't run a heater beyond its safety limits", async (context) => {

@@ -11,16 +11,16 @@ import { namesakeLabels } from "./namesakes.ts";
 const LISTED_MAX = 20;
 
 /**
- * Throws `Refused` with 409 if a text matches several rooms. The error lists them, and explains how
- * to choose one. `place` is the path to the text within the request.
+ * Works like `findRoom`, but throws `Refused` with 409 if the text matches several rooms. The error
+ * lists them, and explains how to choose one. `place` is the path to the text within the request.
  */
-export function checkNameIsUnambiguous(
+export function findUnambiguousRoom(
   text: string,
   rooms: readonly KnownRoom[],
   place?: readonly string[],
-): void {
+): string | undefined {
   const found = roomsCalled(text, rooms);
-  if (found.length < 2) return;
+  if (found.length < 2) return found[0];
 
   // A label tells rooms with the same name apart, as in "Kitchen (floor 2)".
   const labels = namesakeLabels(rooms);

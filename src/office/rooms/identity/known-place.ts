@@ -4,12 +4,7 @@ import type { CodedDiagnosis } from "#base/problems/diagnosis";
 import { refusal } from "#base/problems/refusals";
 import { Refused } from "#feature/operation";
 import type { KnownRoom } from "../views.ts";
-import { isSamePart } from "./namesakes.ts";
-
-interface Place {
-  readonly floor?: string | undefined;
-  readonly building?: string | undefined;
-}
+import { isSamePart, type RoomPlace } from "./namesakes.ts";
 
 /** How many places an error lists. */
 const LISTED_MAX = 20;
@@ -21,7 +16,7 @@ const LISTED_MAX = 20;
  *
  * Throws `Refused` with 422 if the place is unknown, or if several buildings have that floor.
  */
-export function knownPlace({ floor, building }: Place, rooms: readonly KnownRoom[]): Place {
+export function knownPlace({ floor, building }: RoomPlace, rooms: readonly KnownRoom[]): RoomPlace {
   if (!floor && !building) return {};
 
   const found = rooms.filter(

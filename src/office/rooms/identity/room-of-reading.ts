@@ -11,7 +11,7 @@ import { sensorOfRoom } from "../../devices/shared/script-sensor.ts";
 import { findRoom } from "../find-room.ts";
 import type { Rooms } from "../office-rooms.ts";
 import { checkNotDeleted } from "../room-lifecycle.ts";
-import { checkNameIsUnambiguous } from "./ambiguity.ts";
+import { findUnambiguousRoom } from "./ambiguity.ts";
 import { plainName } from "./namesakes.ts";
 
 interface Address {
@@ -60,12 +60,12 @@ function findCurrentRoom(text: string, rooms: Rooms): string | undefined {
   );
   const isKeyOfRenamedRoom = others.length < known.length;
   if (isKeyOfRenamedRoom && others.some((candidate) => plainName(candidate) === text)) {
-    checkNameIsUnambiguous(nameOfRoomKey(text), others);
+    // This only refuses a name that several rooms have, and quotes it as people write it.
+    findUnambiguousRoom(nameOfRoomKey(text), others);
     return findRoom(text, others);
   }
 
-  checkNameIsUnambiguous(text, known);
-  const found = findRoom(text, known);
+  const found = findUnambiguousRoom(text, known);
   if (found !== undefined) checkNotDeleted(text, rooms);
   return found;
 }

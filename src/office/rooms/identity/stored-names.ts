@@ -12,7 +12,7 @@ import { findRoom } from "../find-room.ts";
 import type { Rooms } from "../office-rooms.ts";
 import { roomTable } from "../tables.ts";
 import type { KnownRoom } from "../views.ts";
-import { checkNameIsUnambiguous } from "./ambiguity.ts";
+import { findUnambiguousRoom } from "./ambiguity.ts";
 
 /** Returns all rooms as they will be after the changes, which don't have to be valid. */
 export function roomsAfter(changes: readonly Change[], rooms: readonly KnownRoom[]): KnownRoom[] {
@@ -105,10 +105,9 @@ function storedKey(
   rooms: readonly KnownRoom[],
   errorPath: readonly string[],
 ): string {
-  const found = findRoom(text, rooms);
+  const found = findUnambiguousRoom(text, rooms, errorPath);
   if (found !== undefined) return found;
 
-  checkNameIsUnambiguous(text, rooms, errorPath);
   // A room keeps its key when it is renamed. So if no room is called "Lab", but one has the key
   // `lab`, the text is that room's former name.
   const renamed = rooms.find(({ room }) => room === roomKey(text));

@@ -113,9 +113,6 @@ export function allOwnDevices(equipment: Equipment | undefined): readonly Actuat
 
 /** Returns the rooms and jobs for which an actuator's run time counts as heating or cooling. */
 export function jobsOf(replica: Replica, device: ActuatorDevice) {
-  const { kind } = device.config;
-  if (kind !== "heating" && kind !== "cooling") return [];
-
   return [...new Set(roomsOf(replica, device))].flatMap((room) => {
     const equipment = equipmentByRoom(replica).get(room);
     return JOBS.filter((job) =>

@@ -16,7 +16,7 @@ const SCHEMAS = {
   standby_offset: standbyOffset,
   hours: writtenHours,
 };
-type Field = keyof typeof SCHEMAS;
+export type Field = keyof typeof SCHEMAS;
 export const THERMOSTAT_FIELDS = Object.keys(SCHEMAS) as readonly Field[];
 export type ThermostatValue = ThermostatMode | number | WrittenHours;
 type FieldKey = { readonly room: string; readonly field: Field };

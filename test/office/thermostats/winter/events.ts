@@ -5,7 +5,7 @@ import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/t
 import { Refused } from "#feature/operation";
 import { targetChange } from "#office/rooms/changes";
 import { thermostatTable } from "#office/rooms/targets/tables";
-import { comfortChanges, presetChange } from "#office/thermostats/changes";
+import { presetChange } from "#office/thermostats/changes";
 import type { FakePlug } from "#test/support/fakes/plugs";
 import { overrideOf } from "./expected.ts";
 import type { WinterOffice } from "./winter-office.ts";
@@ -95,7 +95,7 @@ export class Events {
     comfort: (pi, { room }) => {
       const degC = this.winter.choose([19, 21, 22.5]);
       const changes = [
-        ...comfortChanges(room.name, degC),
+        thermostatTable.change({ room: room.name, field: "comfort" }, degC),
         thermostatTable.change({ room: room.name, field: "comfort_cooling" }, degC),
       ];
       return this.command(pi, room, changes, () => room.comfort.add(degC, pi, this.winter.nowMs()));

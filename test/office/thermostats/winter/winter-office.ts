@@ -21,7 +21,6 @@ import { controlFeature } from "#office/control/feature";
 import { historyFeature } from "#office/history/feature";
 import { reportFeature } from "#office/report/feature";
 import { thermostatTable } from "#office/rooms/targets/tables";
-import { comfortChanges } from "#office/thermostats/changes";
 import { STARTED_WALL_MS } from "#test/simulator/clock";
 import { MemoryOffice, OFFICE_FEATURES } from "#test/support/memory-office";
 import { MODELS } from "../../control/plug-office.ts";
@@ -152,7 +151,7 @@ export class WinterOffice implements World {
       await office.run(2 * SECOND_MS);
       // The checks assume one comfort temperature, so people set the same for heating and cooling.
       const comfort = [
-        ...comfortChanges(name, 21),
+        thermostatTable.change({ room: name, field: "comfort" }, 21),
         thermostatTable.change({ room: name, field: "comfort_cooling" }, 21),
       ];
       await first.change([
