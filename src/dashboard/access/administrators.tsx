@@ -2,19 +2,19 @@
 // and to change their passwords. After a password change, `ReviewFullAccess` replaces the dialog,
 // so that the user can revoke anything else that still gives full access to the office.
 
-import type { FunctionComponent, RenderableProps } from "preact";
+import type { FunctionComponent } from "preact";
 import { useState } from "preact/hooks";
 import type { AdministratorDocument } from "#office/access/schemas";
 import { ReadStatus } from "../connection/read-status.tsx";
-import { send, type WriteResult } from "../connection/requests.ts";
+import { send } from "../connection/requests.ts";
 import { changeOwnPassword } from "../connection/session.ts";
 import { useRead } from "../connection/use-read.ts";
 import { refreshUser } from "../connection/user.ts";
-import { type Fields, Form } from "../forms/forms.tsx";
-import { Dialog } from "../parts/dialog.tsx";
+import { type Fields, FormDialog } from "../forms/forms.tsx";
+import { SecondaryButton } from "../parts/controls.tsx";
 import { MenuItem } from "../parts/menu.tsx";
 import { DataTable } from "../table/data-table.tsx";
-import { useLocale, useTexts } from "../texts/locale.ts";
+import { useTexts } from "../texts/locale.ts";
 import { ReviewFullAccess } from "./full-access.tsx";
 import { CurrentPassword, NameField, NewPassword, translateError } from "./password-fields.tsx";
 import { RemoveAdministrator } from "./remove-administrator.tsx";
@@ -64,9 +64,7 @@ export function Administrators({ ownId }: { readonly ownId: string | null }) {
   );
 
   const addButton = (
-    <button type="button" class="secondary" onClick={() => setDialog("add")}>
-      {t("addAdministrator")}
-    </button>
+    <SecondaryButton onClick={() => setDialog("add")}>{t("addAdministrator")}</SecondaryButton>
   );
   return (
     <Section id="administrators" action={addButton}>
@@ -107,18 +105,18 @@ interface OpenDialog {
 function AddAdministrator({ close }: Pick<DialogProps, "close">) {
   const t = useTexts("access");
   const submit = async ({ username = "", newPassword: password }: Fields) => {
-    const name = username.trim();
-    const result = await send("POST", PATH, { name, password });
-    if (result.ok) close(t("canSignIn", { name }));
+    const result = await send("POST", PATH, { name: username.trim(), password });
     return translateError(result, { 409: t("nameTaken"), 422: t("passwordTooEasy") });
   };
 
+  const report = ({ username = "" }: Fields) => close(t("canSignIn", { name: username.trim() }));
+
   return (
-    <SaveDialog title={t("addAdministrator")} submit={submit} close={close}>
+    <FormDialog title={t("addAdministrator")} submit={submit} onSuccess={report} close={close}>
       <p class="muted">{t("passOn")}</p>
       <NameField />
       <NewPassword />
-    </SaveDialog>
+    </FormDialog>
   );
 }
 
@@ -126,19 +124,16 @@ function RenameAdministrator({ person: { id, name }, close }: DialogProps) {
   const t = useTexts("access");
   const submit = async ({ username = "" }: Fields) => {
     const result = await send("PATCH", `${PATH}/${id}`, { name: username.trim() });
-    if (!result.ok) return translateError(result, { 409: t("nameTaken") });
-
     // The user may have renamed themselves, and the header shows their name.
-    void refreshUser();
-    close();
-    return result;
+    if (result.ok) void refreshUser();
+    return translateError(result, { 409: t("nameTaken") });
   };
 
   return (
-    <SaveDialog title={t("renameTitle", { name })} submit={submit} close={close}>
+    <FormDialog title={t("renameTitle", { name })} submit={submit} close={close}>
       <p class="muted">{t("renameHelp")}</p>
       <NameField name={name} />
-    </SaveDialog>
+    </FormDialog>
   );
 }
 
@@ -149,16 +144,22 @@ function SetPassword({ person: { id, name }, close }: DialogProps) {
 
   const submit = async ({ newPassword: password }: Fields) => {
     const result = await send("PUT", `${PATH}/${id}/password`, { password });
-    if (result.ok) setSuccessText(t("canSignIn", { name }));
     return translateError(result, { 422: t("passwordTooEasy") });
   };
 
+  const review = () => setSuccessText(t("canSignIn", { name }));
+
   return (
-    <SaveDialog title={t("setPasswordTitle", { name })} submit={submit} close={close}>
+    <FormDialog
+      title={t("setPasswordTitle", { name })}
+      submit={submit}
+      onSuccess={review}
+      close={close}
+    >
       <p class="muted">{t("setPasswordHelp", { name })}</p>
       <input name="username" autocomplete="username" value={name} hidden />
       <NewPassword />
-    </SaveDialog>
+    </FormDialog>
   );
 }
 
@@ -169,7 +170,6 @@ function ChangeOwnPassword({ person: { id, name }, close }: DialogProps) {
 
   const submit = async ({ password = "", newPassword = "" }: Fields) => {
     const result = await changeOwnPassword({ id, name, password: newPassword }, password);
-    if (result.ok) setSuccessText(t("passwordChanged"));
     return translateError(result, {
       403: t("wrongCurrentPassword"),
       422: t("passwordTooEasy"),
@@ -177,27 +177,13 @@ function ChangeOwnPassword({ person: { id, name }, close }: DialogProps) {
     });
   };
 
+  const review = () => setSuccessText(t("passwordChanged"));
+
   return (
-    <SaveDialog title={t("changePassword")} submit={submit} close={close}>
+    <FormDialog title={t("changePassword")} submit={submit} onSuccess={review} close={close}>
       <input name="username" autocomplete="username" value={name} hidden />
       <CurrentPassword label={t("currentPassword")} />
       <NewPassword />
-    </SaveDialog>
-  );
-}
-
-interface SaveDialogProps {
-  readonly title: string;
-  submit(fields: Fields): Promise<WriteResult>;
-  close(): void;
-}
-
-function SaveDialog({ title, submit, close, children }: RenderableProps<SaveDialogProps>) {
-  return (
-    <Dialog title={title} close={close}>
-      <Form button={useLocale().t("save")} submit={submit} cancel={() => close()}>
-        {children}
-      </Form>
-    </Dialog>
+    </FormDialog>
   );
 }

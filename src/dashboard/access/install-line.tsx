@@ -12,8 +12,8 @@ import { ReadStatus } from "../connection/read-status.tsx";
 import { apiFetch, resultOf } from "../connection/requests.ts";
 import { askedOrigin, originOf } from "../connection/serving-pi.ts";
 import { useRead } from "../connection/use-read.ts";
-import { Copyable } from "../forms/forms.tsx";
-import { type Option, Select } from "../parts/controls.tsx";
+import { Choice, Copyable } from "../forms/forms.tsx";
+import type { Option } from "../parts/controls.tsx";
 import { Loading } from "../parts/layout.tsx";
 import { useTexts } from "../texts/locale.ts";
 
@@ -50,10 +50,7 @@ export function InstallLine({ office, code }: InstallLineProps) {
     <>
       {options.length > 1 && (
         <div class="fields">
-          <label>
-            {t("takeFrom")}
-            <Select options={options} value={source} choose={chooseSource} />
-          </label>
+          <Choice label={t("takeFrom")} options={options} value={source} choose={chooseSource} />
         </div>
       )}
       {pi && source === servingInstaller.node && (

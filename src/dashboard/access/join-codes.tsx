@@ -7,7 +7,7 @@ import type { LiveOffice } from "../connection/office.ts";
 import { ReadStatus } from "../connection/read-status.tsx";
 import { send } from "../connection/requests.ts";
 import { useRead } from "../connection/use-read.ts";
-import { Choice, Copyable, type Fields, Form } from "../forms/forms.tsx";
+import { Choice, Copyable, type Fields, Form, FormDialog } from "../forms/forms.tsx";
 import { EmptyState, PageTitle, Status } from "../parts/layout.tsx";
 import { MenuItem } from "../parts/menu.tsx";
 import type { Column } from "../table/columns.ts";
@@ -15,7 +15,6 @@ import { DataTable } from "../table/data-table.tsx";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { expiryAfter } from "./expiry.ts";
 import { InstallLine } from "./install-line.tsx";
-import { RevokeDialog } from "./revoke.tsx";
 import { useLastColumns } from "./rows.tsx";
 import { Section } from "./section.tsx";
 
@@ -150,12 +149,14 @@ export function JoinCodes() {
         empty={codes && <EmptyState icon="pis" title={t("noCodes")} />}
       />
       {codeToRevoke && (
-        <RevokeDialog
+        <FormDialog
           title={t("revokeCode")}
-          help={t("revokeCodeHelp")}
-          path={`/v1/join-codes/${codeToRevoke.id}`}
+          button={t("revoke")}
+          submit={() => send("DELETE", `/v1/join-codes/${codeToRevoke.id}`)}
           close={() => setCodeToRevoke(undefined)}
-        />
+        >
+          <p>{t("revokeCodeHelp")}</p>
+        </FormDialog>
       )}
     </Section>
   );

@@ -3,6 +3,7 @@
 import { useState } from "preact/hooks";
 import { PASSWORD_LENGTH_MIN } from "#office/access/shared/passwords";
 import { failure, type WriteResult } from "../connection/requests.ts";
+import { InputField } from "../forms/forms.tsx";
 import { NAME_LENGTH_MAX } from "../forms/name-length.ts";
 import { focusOnOpen } from "../parts/controls.tsx";
 import { helpHref } from "../parts/help-pages.ts";
@@ -29,16 +30,14 @@ export function NameField({ name }: { readonly name?: string | undefined }) {
 /** `given` fills in the password in advance, which the demo does. */
 export function CurrentPassword(props: { label: string; given?: string | undefined }) {
   return (
-    <label>
-      {props.label}
-      <input
-        name="password"
-        type="password"
-        autocomplete="current-password"
-        defaultValue={props.given}
-        required
-      />
-    </label>
+    <InputField
+      label={props.label}
+      name="password"
+      type="password"
+      autocomplete="current-password"
+      defaultValue={props.given}
+      required
+    />
   );
 }
 

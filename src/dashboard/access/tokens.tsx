@@ -9,9 +9,9 @@ import { ReadStatus } from "../connection/read-status.tsx";
 import { send } from "../connection/requests.ts";
 import { useRead } from "../connection/use-read.ts";
 import { floorsOf, floorTitle } from "../floors/floors.tsx";
-import { Choice, Copyable, type Fields, Form, QrCode } from "../forms/forms.tsx";
+import { Choice, Copyable, type Fields, Form, FormDialog, QrCode } from "../forms/forms.tsx";
 import { NAME_LENGTH_MAX } from "../forms/name-length.ts";
-import { focusOnOpen, type Option, Select } from "../parts/controls.tsx";
+import { focusOnOpen, type Option } from "../parts/controls.tsx";
 import { Dialog } from "../parts/dialog.tsx";
 import { EmptyState, Status } from "../parts/layout.tsx";
 import { MenuItem } from "../parts/menu.tsx";
@@ -20,7 +20,6 @@ import { DataTable } from "../table/data-table.tsx";
 import { roomName } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { expiryAfter } from "./expiry.ts";
-import { RevokeDialog } from "./revoke.tsx";
 import { useLastColumns } from "./rows.tsx";
 import { Section } from "./section.tsx";
 
@@ -94,12 +93,14 @@ export function Tokens({ office }: Props) {
         empty={tokens && <EmptyState icon="token" title={t("noTokens")} />}
       />
       {tokenToRevoke && (
-        <RevokeDialog
+        <FormDialog
           title={t("revokeToken", { name: tokenToRevoke.name })}
-          help={t("revokeTokenHelp")}
-          path={`/v1/tokens/${tokenToRevoke.id}`}
+          button={t("revoke")}
+          submit={() => send("DELETE", `/v1/tokens/${tokenToRevoke.id}`)}
           close={() => setTokenToRevoke(undefined)}
-        />
+        >
+          <p>{t("revokeTokenHelp")}</p>
+        </FormDialog>
       )}
       {dialog === "form" && (
         <Dialog key="form" title={t("addToken")} close={close}>
@@ -163,14 +164,12 @@ function TokenForm({ office, created, cancel }: FormProps) {
           required
         />
       </label>
-      <label>
-        {t("role")}
-        <Select
-          value={role}
-          options={ROLES.map((value) => [value, t(`roles.${value}`)] as const)}
-          choose={setRole}
-        />
-      </label>
+      <Choice
+        label={t("role")}
+        value={role}
+        options={ROLES.map((value) => [value, t(`roles.${value}`)] as const)}
+        choose={setRole}
+      />
       <p class="muted">{t(`roleHelps.${role}`)}</p>
       {(role === "use" || role === "push") && (
         <Choice label={t("place")} name="place" options={places} />

@@ -21,10 +21,9 @@ import { send } from "../connection/requests.ts";
 import { useRead } from "../connection/use-read.ts";
 import { may, useUser } from "../connection/user.ts";
 import { editDevice } from "../forms/edit-device.ts";
-import { Choice, Copyable, type Fields, Form } from "../forms/forms.tsx";
+import { Choice, Copyable, type Fields, Form, FormDialog, InputField } from "../forms/forms.tsx";
 import { useSaveEdit } from "../forms/use-save-edit.tsx";
-import { Folded, type Option, Select } from "../parts/controls.tsx";
-import { Dialog } from "../parts/dialog.tsx";
+import { Folded, type Option } from "../parts/controls.tsx";
 import { Loading } from "../parts/layout.tsx";
 import { Menu, MenuItem } from "../parts/menu.tsx";
 import { roomName } from "../texts/format.ts";
@@ -63,12 +62,8 @@ export function DeviceMenu({ office, device }: Props) {
     setAction(next);
   };
 
-  const change = async (fields: object) => {
-    const edited = { ...base, ...fields };
-    const result = await saveEdit(`/v1/devices/${id}`, { base, edited, valuesOf, ...texts });
-    if (result.ok) close();
-    return result;
-  };
+  const change = (fields: object) =>
+    saveEdit(`/v1/devices/${id}`, { base, edited: { ...base, ...fields }, valuesOf, ...texts });
   const rename = (fields: Fields) => change({ name: fields.name?.trim() });
   const move = ({ room = "" }: Fields) => change({ room: roomOfName(room, office) });
 
@@ -90,33 +85,25 @@ export function DeviceMenu({ office, device }: Props) {
       </Menu>
       {conflictDialog}
       {action === "rename" && (
-        <Dialog title={tCommon("rename")} close={close}>
-          <Form button={tCommon("save")} submit={rename} cancel={close}>
-            <label>
-              {tCommon("name")}
-              <input
-                name="name"
-                defaultValue={base.name}
-                maxLength={DEVICE_NAME_LENGTH_MAX}
-                required
-              />
-            </label>
-          </Form>
-        </Dialog>
+        <FormDialog title={tCommon("rename")} submit={rename} close={close}>
+          <InputField
+            label={tCommon("name")}
+            name="name"
+            defaultValue={base.name}
+            maxLength={DEVICE_NAME_LENGTH_MAX}
+            required
+          />
+        </FormDialog>
       )}
       {action === "move" && (
-        <Dialog title={t("move")} close={close}>
-          <Form button={tCommon("save")} submit={move} cancel={close}>
-            <RoomChoice office={office} proposed={base.room} />
-          </Form>
-        </Dialog>
+        <FormDialog title={t("move")} submit={move} close={close}>
+          <RoomChoice office={office} proposed={base.room} />
+        </FormDialog>
       )}
       {action === "remove" && (
-        <Dialog title={t("remove")} close={close}>
-          <Form button={t("remove")} submit={remove} cancel={close}>
-            <p>{t("confirmRemoval", { name })}</p>
-          </Form>
-        </Dialog>
+        <FormDialog title={t("remove")} button={t("remove")} submit={remove} close={close}>
+          <p>{t("confirmRemoval", { name })}</p>
+        </FormDialog>
       )}
     </>
   );
@@ -279,10 +266,12 @@ function Calibrate({ reading }: { readonly reading: ReadingDocument }) {
     <Form button={t("calibrate")} submit={calibrate}>
       <p class="muted">{t("calibrateHelp", { value: valuesText([reading], locale) })}</p>
       <ReadFailure read={read} what="readings" />
-      <label>
-        {locale.t("compareWith")}
-        <Select value={referenceReading ? chosen : ""} options={options} choose={setChosen} />
-      </label>
+      <Choice
+        label={locale.t("compareWith")}
+        value={referenceReading ? chosen : ""}
+        options={options}
+        choose={setChosen}
+      />
       {referenceReading === undefined && (
         <label>
           {t("rightValue")} (

@@ -26,8 +26,8 @@ import { ReadFailure, ReadStatus } from "../connection/read-status.tsx";
 import { apiFetch, resultOf, send } from "../connection/requests.ts";
 import { useRead } from "../connection/use-read.ts";
 import { may, useUser } from "../connection/user.ts";
-import { Choice, type Fields, Form } from "../forms/forms.tsx";
-import { Folded, Select, SmallButton } from "../parts/controls.tsx";
+import { Choice, type Fields, Form, InputField } from "../forms/forms.tsx";
+import { Folded, SmallButton } from "../parts/controls.tsx";
 import { helpHref } from "../parts/help-pages.ts";
 import { ProblemNotes } from "../problems/notes.tsx";
 import { useProblems } from "../problems/reader-problems.ts";
@@ -240,10 +240,13 @@ function AddDiscoveredForm({ office, room: chosen, found, settings }: AddFormPro
         />
       )}
       {found.needs_password && (
-        <label>
-          {t("password")}
-          <input name="password" type="password" autocomplete="new-password" required />
-        </label>
+        <InputField
+          label={t("password")}
+          name="password"
+          type="password"
+          autocomplete="new-password"
+          required
+        />
       )}
       <RoomChoice office={office} proposed={proposedRoom} />
     </Form>
@@ -267,10 +270,13 @@ function KindChoice({ settings }: Pick<AddFormProps, "settings">) {
   );
   return (
     <>
-      <label>
-        {t("whichKind")}
-        <Select name="kind" options={[["", "…"], ...kinds]} choose={setChosen} required />
-      </label>
+      <Choice
+        label={t("whichKind")}
+        name="kind"
+        options={[["", "…"], ...kinds]}
+        choose={setChosen}
+        required
+      />
       <ReadFailure read={read} what="platforms" />
       {mayKeepHeating(failSafe, { ...settings, kind: chosen }) && <HeatingWarning />}
     </>

@@ -10,7 +10,7 @@ import { ReadFailure } from "../connection/read-status.tsx";
 import { send, type WriteResult } from "../connection/requests.ts";
 import { useRead } from "../connection/use-read.ts";
 import { may, useUser } from "../connection/user.ts";
-import { Choice, type Fields, Form } from "../forms/forms.tsx";
+import { Choice, type Fields, Form, InputField } from "../forms/forms.tsx";
 import { Folded } from "../parts/controls.tsx";
 import type { ReadingKind } from "../texts/format.ts";
 import { useTexts } from "../texts/locale.ts";
@@ -89,19 +89,10 @@ function ExclusionForm({ device, kinds, zone }: Props) {
         name="kind"
         options={[["", t("exclusions.allKinds")], ...options]}
       />
-      <label>
-        {t("exclusions.from")}
-        <input type="datetime-local" name="from" required />
-      </label>
-      <label>
-        {t("exclusions.to")}
-        <input type="datetime-local" name="to" />
-      </label>
+      <InputField label={t("exclusions.from")} type="datetime-local" name="from" required />
+      <InputField label={t("exclusions.to")} type="datetime-local" name="to" />
       <p class="muted">{t("exclusions.zone", { zone })}</p>
-      <label>
-        {t("exclusions.note")}
-        <input name="note" maxLength={EXCLUSION_NOTE_LENGTH_MAX} autoComplete="off" />
-      </label>
+      <InputField label={t("exclusions.note")} name="note" maxLength={EXCLUSION_NOTE_LENGTH_MAX} />
     </Form>
   );
 }

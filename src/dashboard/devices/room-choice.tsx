@@ -4,6 +4,8 @@ import { useRef, useState } from "preact/hooks";
 import { ROOM_NAME_LENGTH_MAX, roomKey } from "#base/text/room-name";
 import type { LiveOffice } from "../connection/office.ts";
 import type { FieldTexts } from "../forms/conflict-dialog.tsx";
+import { InputField } from "../forms/forms.tsx";
+import { Suggestions } from "../parts/controls.tsx";
 import { roomName } from "../texts/format.ts";
 import { useTexts } from "../texts/locale.ts";
 
@@ -26,11 +28,7 @@ export function roomOfName(name: string, { rooms }: LiveOffice): string {
 /** Suggests the rooms' names in any input whose `list` attribute is this `id`. */
 export function RoomNames({ office, id }: { office: LiveOffice; id: string }) {
   return (
-    <datalist id={id}>
-      {[...office.rooms.keys()].sort().map((key) => (
-        <option key={key} value={roomName(key)} />
-      ))}
-    </datalist>
+    <Suggestions id={id} values={[...office.rooms.keys()].sort().map((key) => roomName(key))} />
   );
 }
 
@@ -67,15 +65,12 @@ export function RoomChoice({ office, proposed }: { office: LiveOffice; proposed:
           </button>
         ))}
       </fieldset>
-      <label>
-        {t("otherRoom")}
-        <input
-          list="room-names"
-          maxLength={ROOM_NAME_LENGTH_MAX}
-          autocomplete="off"
-          onInput={(event) => setTyped(event.currentTarget.value)}
-        />
-      </label>
+      <InputField
+        label={t("otherRoom")}
+        list="room-names"
+        maxLength={ROOM_NAME_LENGTH_MAX}
+        onInput={(event) => setTyped(event.currentTarget.value)}
+      />
       <RoomNames office={office} id="room-names" />
     </>
   );

@@ -2,8 +2,7 @@
 
 import "./subject-page.css";
 import type { ComponentChildren } from "preact";
-
-type FactList = readonly (readonly [name: string, value: ComponentChildren])[];
+import { type FactList, Facts } from "../parts/layout.tsx";
 
 interface Props {
   readonly facts: FactList;
@@ -19,21 +18,5 @@ export function SubjectPage({ facts, children }: Props) {
         <Facts facts={facts} />
       </div>
     </div>
-  );
-}
-
-/** Lists labelled values, leaving out the empty ones. */
-export function Facts({ facts }: Pick<Props, "facts">) {
-  return (
-    <dl class="panel facts">
-      {facts
-        .filter(([, value]) => value)
-        .map(([name, value]) => (
-          <div key={name}>
-            <dt>{name}</dt>
-            <dd>{value}</dd>
-          </div>
-        ))}
-    </dl>
   );
 }

@@ -1,10 +1,11 @@
-// The building blocks of hand-written forms: a form that handles submitting and errors, a labelled
-// dropdown, copyable text and QR codes.
+// The building blocks of hand-written forms: a form that handles submitting and errors, a dialog
+// with such a form, labelled fields, copyable text and QR codes.
 
-import type { ComponentChildren } from "preact";
+import type { ComponentChildren, ComponentProps } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { errorText, type WriteResult } from "../connection/requests.ts";
-import { type Option, SecondaryButton, Select, SmallButton } from "../parts/controls.tsx";
+import { SecondaryButton, Select, type SelectProps, SmallButton } from "../parts/controls.tsx";
+import { Dialog } from "../parts/dialog.tsx";
 import { useTexts } from "../texts/locale.ts";
 import { SignInAfter } from "./allowed.tsx";
 
@@ -19,6 +20,8 @@ interface FormProps {
   /** Uses a small, secondary button. */
   readonly isMinor?: boolean;
   submit(fields: Fields): Promise<WriteResult>;
+  /** Runs after a successful submission, with the submitted values. */
+  onSuccess?(fields: Fields): void;
   /** The message to show after a successful submission, for a form that stays on screen. */
   readonly success?: string;
   readonly cancel?: () => void;
@@ -29,7 +32,7 @@ interface FormProps {
  * A form that indicates when it is busy. After a failure, it shows the error and keeps the input.
  */
 export function Form(props: FormProps) {
-  const { button, question, isMinor, submit, success, cancel, children } = props;
+  const { button, question, isMinor, submit, onSuccess, success, cancel, children } = props;
   const t = useTexts("common");
   const [isBusy, setBusy] = useState(false);
   // Undefined while there is no result, and "" after a success.
@@ -49,6 +52,7 @@ export function Form(props: FormProps) {
     if (!result.ok) return setError(errorText(result, t));
 
     setError("");
+    onSuccess?.(fields);
   };
 
   return (
@@ -74,20 +78,41 @@ export function Form(props: FormProps) {
   );
 }
 
-interface ChoiceProps {
-  readonly label: string;
-  readonly name: string;
-  /** The first option is selected initially. */
-  readonly options: readonly Option[];
-  /** Prevents submitting while the selected value is "". */
-  readonly required?: boolean;
+interface FormDialogProps extends Pick<FormProps, "submit" | "onSuccess" | "children"> {
+  readonly title: string;
+  /** The label of the submit button. The default is "Save". */
+  readonly button?: string;
+  close(): void;
 }
 
-export function Choice({ label, name, options, required }: ChoiceProps) {
+/** A dialog that consists of one form. It closes after a success, unless you pass `onSuccess`. */
+export function FormDialog({ title, close, ...form }: FormDialogProps) {
+  const t = useTexts("common");
+  return (
+    <Dialog title={title} close={close}>
+      <Form button={t("save")} onSuccess={() => close()} cancel={() => close()} {...form} />
+    </Dialog>
+  );
+}
+
+type Labelled<Props> = Props & { readonly label: string };
+
+/** A drop-down list with its label. Without a `value`, the first option is selected initially. */
+export function Choice<T extends string>({ label, ...select }: Labelled<SelectProps<T>>) {
   return (
     <label>
       {label}
-      <Select name={name} required={required} options={options} />
+      <Select<T> {...select} />
+    </label>
+  );
+}
+
+/** An input with its label. By default, the browser doesn't suggest earlier entries. */
+export function InputField({ label, ...input }: Labelled<ComponentProps<"input">>) {
+  return (
+    <label>
+      {label}
+      <input autocomplete="off" {...input} />
     </label>
   );
 }

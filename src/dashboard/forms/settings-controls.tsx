@@ -7,7 +7,13 @@ import { unitOf } from "#base/readings/kind";
 import { secretHint, type Values } from "#base/settings/values";
 import { kindOfSetting } from "#office/settings/shared/setting-names";
 import { listTimeZones } from "../browser/time-zones.ts";
-import { focusOnOpen, type Option, SecondaryButton, Select } from "../parts/controls.tsx";
+import {
+  focusOnOpen,
+  type Option,
+  SecondaryButton,
+  Select,
+  Suggestions,
+} from "../parts/controls.tsx";
 import type { ReadingKind } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
 import { useForm } from "./form-context.ts";
@@ -126,11 +132,7 @@ export function Control(props: ControlProps) {
             list={suggestions && `${id}-list`}
             onInput={({ currentTarget }) => changeText(currentTarget.value)}
           />
-          <datalist id={`${id}-list`}>
-            {suggestions?.map((suggestion) => (
-              <option key={suggestion} value={suggestion} />
-            ))}
-          </datalist>
+          <Suggestions id={`${id}-list`} values={suggestions ?? []} />
         </>
       );
   }

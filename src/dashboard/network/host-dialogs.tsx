@@ -1,16 +1,16 @@
 // The menu of a host's row on the Network page, and the dialogs that it opens. If a host is
 // "watched", an alert is raised when it leaves the network.
 
-import type { ComponentChildren } from "preact";
 import { useId, useState } from "preact/hooks";
 import { HOST_NAME_LENGTH_MAX, type HostDocument } from "#office/network/schemas";
-import { send, type WriteResult } from "../connection/requests.ts";
+import { send } from "../connection/requests.ts";
 import { may, useUser } from "../connection/user.ts";
-import { Form } from "../forms/forms.tsx";
+import { Form, InputField } from "../forms/forms.tsx";
 import { NAME_LENGTH_MAX } from "../forms/name-length.ts";
 import { useSaveEdit } from "../forms/use-save-edit.tsx";
-import { SecondaryButton } from "../parts/controls.tsx";
+import { SecondaryButton, Suggestions } from "../parts/controls.tsx";
 import { Dialog } from "../parts/dialog.tsx";
+import { type FactList, Facts } from "../parts/layout.tsx";
 import { Menu, MenuItem } from "../parts/menu.tsx";
 import { makerOf, namesOf } from "../people/hosts.ts";
 import { assignHost, canHaveOwner } from "../people/name-requests.tsx";
@@ -65,22 +65,17 @@ interface DialogProps {
 export function HostDialog({ host, action, people, close }: DialogProps) {
   const t = useTexts("network");
   const { mac, person } = host;
-  const closeOnSuccess = async (request: Promise<WriteResult>) => {
-    const result = await request;
-    if (result.ok) close();
-    return result;
-  };
-  const formProps = { host, people, close, closeOnSuccess };
 
   return (
     <Dialog title={useHostTitle(host)} close={close}>
       {action === "details" && <HostDetails host={host} close={close} />}
-      {action === "label" && <LabelForm {...formProps} />}
-      {action === "give" && <OwnerForm {...formProps} />}
+      {action === "label" && <LabelForm host={host} close={close} />}
+      {action === "give" && <OwnerForm host={host} people={people} close={close} />}
       {action === "take" && person !== undefined && (
         <Form
           button={t("takeFrom", { name: person })}
-          submit={() => closeOnSuccess(send("DELETE", phonePath(person, mac)))}
+          submit={() => send("DELETE", phonePath(person, mac))}
+          onSuccess={close}
           cancel={close}
         >
           <p>{t("confirmTaking", { name: person })}</p>
@@ -96,7 +91,7 @@ function HostDetails({ host, close }: Pick<DialogProps, "host" | "close">) {
   const t = useTexts("network");
   const source = nameSource(host);
   const addresses = host.ips.map((ip) => <code key={ip}>{ip}</code>);
-  const facts: readonly (readonly [string, ComponentChildren])[] = [
+  const facts: FactList = [
     [tCommon("name"), source && t(`nameSources.${source}`)],
     [t("owner"), host.person],
     [t("columns.status"), <HostStatus key="status" host={host} />],
@@ -108,28 +103,14 @@ function HostDetails({ host, close }: Pick<DialogProps, "host" | "close">) {
   ];
   return (
     <>
-      <dl class="facts host-details">
-        {facts
-          .filter(([, value]) => value)
-          .map(([title, value]) => (
-            <div key={title}>
-              <dt>{title}</dt>
-              <dd>{value}</dd>
-            </div>
-          ))}
-      </dl>
+      <Facts class="host-details" facts={facts} />
       <SecondaryButton onClick={close}>{tCommon("close")}</SecondaryButton>
     </>
   );
 }
 
-interface FormProps extends Omit<DialogProps, "action"> {
-  /** Closes the dialog if the request succeeds. */
-  closeOnSuccess(request: Promise<WriteResult>): Promise<WriteResult>;
-}
-
 /** Edits a host's name, and whether the host is watched. A person's host can't be watched. */
-function LabelForm({ host, close, closeOnSuccess }: FormProps) {
+function LabelForm({ host, close }: Pick<DialogProps, "host" | "close">) {
   const tCommon = useTexts("common");
   const t = useTexts("network");
   const { mac, person } = host;
@@ -145,25 +126,20 @@ function LabelForm({ host, close, closeOnSuccess }: FormProps) {
     // This labels a field in the conflict dialog. Only the name can appear there, because two
     // people who both change a checkbox give it the same value.
     const labelOf = () => t("hostName");
-    return closeOnSuccess(
-      saveEdit(`/v1/network/${mac}`, { base, edited, valuesOf: hostLabel, labelOf }),
-    );
+    return saveEdit(`/v1/network/${mac}`, { base, edited, valuesOf: hostLabel, labelOf });
   };
   return (
     <>
-      <Form button={tCommon("save")} submit={save} cancel={close}>
-        <label>
-          {t("hostName")}
-          <input
-            value={name}
-            placeholder={t("nameExample")}
-            maxLength={HOST_NAME_LENGTH_MAX}
-            autocomplete="off"
-            required={isWatched}
-            pattern={isWatched ? ".*\\S.*" : undefined}
-            onInput={(event) => setName(event.currentTarget.value)}
-          />
-        </label>
+      <Form button={tCommon("save")} submit={save} onSuccess={close} cancel={close}>
+        <InputField
+          label={t("hostName")}
+          value={name}
+          placeholder={t("nameExample")}
+          maxLength={HOST_NAME_LENGTH_MAX}
+          required={isWatched}
+          pattern={isWatched ? ".*\\S.*" : undefined}
+          onInput={(event) => setName(event.currentTarget.value)}
+        />
         {person === undefined ? (
           <label class="tick">
             <input
@@ -187,29 +163,21 @@ function hostLabel({ name, watched }: HostDocument) {
 }
 
 /** Assigns a host to a registered person, or to a new one. */
-function OwnerForm({ host, people, close, closeOnSuccess }: FormProps) {
+function OwnerForm({ host, people, close }: Omit<DialogProps, "action">) {
   const t = useTexts("network");
   const listId = useId();
-  const give = ({ owner = "" }) =>
-    closeOnSuccess(assignHost(host.mac, knownName(owner, people) ?? owner));
+  const give = ({ owner = "" }) => assignHost(host.mac, knownName(owner, people) ?? owner);
   return (
-    <Form button={t("give")} submit={give} cancel={close}>
-      <label>
-        {t("owner")}
-        <input
-          name="owner"
-          list={listId}
-          placeholder={t("ownerHelp")}
-          maxLength={NAME_LENGTH_MAX}
-          autocomplete="off"
-          required
-        />
-      </label>
-      <datalist id={listId}>
-        {people.map((person) => (
-          <option key={person} value={person} />
-        ))}
-      </datalist>
+    <Form button={t("give")} submit={give} onSuccess={close} cancel={close}>
+      <InputField
+        label={t("owner")}
+        name="owner"
+        list={listId}
+        placeholder={t("ownerHelp")}
+        maxLength={NAME_LENGTH_MAX}
+        required
+      />
+      <Suggestions id={listId} values={people} />
       <p class="note">{t("givingHelp")}</p>
     </Form>
   );

@@ -17,7 +17,7 @@ import { useRead } from "../connection/use-read.ts";
 import { DeviceList } from "../devices/device-list.tsx";
 import { RoomNames, roomOfName, useNameAndRoomTexts } from "../devices/room-choice.tsx";
 import { SubjectPage } from "../devices/subject-page.tsx";
-import { type Fields, Form } from "../forms/forms.tsx";
+import { type Fields, Form, InputField } from "../forms/forms.tsx";
 import { useSaveEdit } from "../forms/use-save-edit.tsx";
 import { SecondaryButton } from "../parts/controls.tsx";
 import { Dialog } from "../parts/dialog.tsx";
@@ -48,6 +48,7 @@ interface Props {
 export function PiPage({ office, idOrName }: { office: LiveOffice; idOrName: string }) {
   const { t, format } = useLocale();
   const problems = useProblems();
+  const isAdministrator = may(useUser(), "administer");
   const [removalMessage, setRemovalMessage] = useState("");
   const pi =
     office.nodes.get(idOrName) ?? [...office.nodes.values()].find(({ name }) => name === idOrName);
@@ -84,7 +85,7 @@ export function PiPage({ office, idOrName }: { office: LiveOffice; idOrName: str
       <SubjectPage facts={facts}>
         <DeviceList office={office} pi={pi.id} />
         <PiUpdate pi={pi} />
-        <SystemCheck pi={pi} />
+        {isAdministrator && <Findings pi={pi} />}
       </SubjectPage>
     </div>
   );
@@ -142,32 +143,26 @@ function RenamePi({ office, pi, close }: Props & { close(): void }) {
       name: name ? roomKey(name) : base.name,
       room: room && room !== shownRoom ? roomOfName(room, office) : base.room,
     };
-    const result = await saveEdit(`/v1/nodes/${pi.id}`, { base, edited, valuesOf, ...texts });
-    if (result.ok) close();
-    return result;
+    return saveEdit(`/v1/nodes/${pi.id}`, { base, edited, valuesOf, ...texts });
   };
 
-  const field = { maxLength: NAME_LENGTH_MAX, autocomplete: "off" };
+  const field = { maxLength: NAME_LENGTH_MAX };
   return (
     <Dialog title={t("renamePi")} close={close}>
-      <Form button={t("save")} submit={save} cancel={close}>
-        <label>
-          {t("name")}
-          <input name="name" defaultValue={base.name} {...field} />
-        </label>
-        <label>
-          {t("room")}
-          <input name="room" defaultValue={shownRoom} list="rooms" {...field} />
-        </label>
+      <Form button={t("save")} submit={save} onSuccess={close} cancel={close}>
+        <InputField label={t("name")} name="name" defaultValue={base.name} {...field} />
+        <InputField
+          label={t("room")}
+          name="room"
+          defaultValue={shownRoom}
+          list="rooms"
+          {...field}
+        />
       </Form>
       <RoomNames office={office} id="rooms" />
       {conflictDialog}
     </Dialog>
   );
-}
-
-function SystemCheck({ pi }: Pick<Props, "pi">) {
-  return may(useUser(), "administer") ? <Findings pi={pi} /> : null;
 }
 
 /** The results of the checks of `watercooler doctor`, as the Pi last published them. */

@@ -8,8 +8,8 @@ import { endTicked, FullAccessList, useFullAccess } from "../access/full-access.
 import { ADD_PI_HREF } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { fetchDocument, send } from "../connection/requests.ts";
-import { type Fields, Form } from "../forms/forms.tsx";
-import { RadioButtons, Select } from "../parts/controls.tsx";
+import { Choice, type Fields, Form } from "../forms/forms.tsx";
+import { RadioButtons } from "../parts/controls.tsx";
 import { Dialog } from "../parts/dialog.tsx";
 import { roomName } from "../texts/format.ts";
 import { useTexts } from "../texts/locale.ts";
@@ -43,18 +43,16 @@ export function RemovePi({ office, pi, removed, close }: Props) {
         <p class="note">
           {t("replaceHelp")} <a href={ADD_PI_HREF}>{t("addPi")}</a>
         </p>
-        <label>
-          {t("successor")}
-          <Select
-            disabled={!isOffline}
-            value={successor}
-            options={[
-              ["", t("noSuccessor")],
-              ...others.map((other) => [other.id, labelOf(other)] as const),
-            ]}
-            choose={setSuccessor}
-          />
-        </label>
+        <Choice
+          label={t("successor")}
+          disabled={!isOffline}
+          value={successor}
+          options={[
+            ["", t("noSuccessor")],
+            ...others.map((other) => [other.id, labelOf(other)] as const),
+          ]}
+          choose={setSuccessor}
+        />
       </div>
       <RemovalForm
         pi={pi}

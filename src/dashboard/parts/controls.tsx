@@ -8,7 +8,7 @@ import { useTexts } from "../texts/locale.ts";
 /** A value that the user can choose, with its label. */
 export type Option<T = string> = readonly [value: T, text: string];
 
-type SelectProps<T> = ComponentProps<"select"> & {
+export type SelectProps<T> = ComponentProps<"select"> & {
   readonly options: readonly Option<T>[];
   choose?(value: NoInfer<T>): void;
 };
@@ -24,6 +24,17 @@ export function Select<T extends string | number>({ options, choose, ...props }:
         </option>
       ))}
     </select>
+  );
+}
+
+/** Suggests values in any input whose `list` attribute is this `id`. */
+export function Suggestions({ id, values }: { id: string; values: readonly string[] }) {
+  return (
+    <datalist id={id}>
+      {values.map((value) => (
+        <option key={value} value={value} />
+      ))}
+    </datalist>
   );
 }
 

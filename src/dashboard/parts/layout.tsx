@@ -71,6 +71,24 @@ export function Status({ tone, children }: { tone: Tone; children: ComponentChil
   return <span class={`status status-${tone}`}>{children}</span>;
 }
 
+export type FactList = readonly (readonly [name: string, value: ComponentChildren])[];
+
+/** Lists labelled values, leaving out the empty ones. By default, the list is a panel. */
+export function Facts({ facts, class: look = "panel" }: { facts: FactList; class?: string }) {
+  return (
+    <dl class={`${look} facts`}>
+      {facts
+        .filter(([, value]) => value)
+        .map(([name, value]) => (
+          <div key={name}>
+            <dt>{name}</dt>
+            <dd>{value}</dd>
+          </div>
+        ))}
+    </dl>
+  );
+}
+
 interface EmptyStateProps {
   readonly icon: IconName;
   readonly title: string;

@@ -3,9 +3,8 @@
 import type { PersonDocument } from "#office/people/schemas";
 import { errorText, send, type WriteResult } from "../connection/requests.ts";
 import { may, useUser } from "../connection/user.ts";
-import { Form } from "../forms/forms.tsx";
+import { FormDialog, InputField } from "../forms/forms.tsx";
 import { NAME_LENGTH_MAX } from "../forms/name-length.ts";
-import { Dialog } from "../parts/dialog.tsx";
 import { Menu, MenuItem } from "../parts/menu.tsx";
 import { useTexts } from "../texts/locale.ts";
 import { personPath } from "./registration.ts";
@@ -63,23 +62,17 @@ export function RenamePerson({ person, report, close }: RenameProps) {
 
     const undo = () => send("PATCH", personPath(name), { name: person });
     if (name !== person) report({ text: t("renamed", { from: person, to: name }), undo });
-    close();
     return result;
   };
   return (
-    <Dialog title={person} close={close}>
-      <Form button={tCommon("save")} submit={save} cancel={close}>
-        <label>
-          {tCommon("name")}
-          <input
-            name="name"
-            defaultValue={person}
-            maxLength={NAME_LENGTH_MAX}
-            autocomplete="off"
-            required
-          />
-        </label>
-      </Form>
-    </Dialog>
+    <FormDialog title={person} submit={save} close={close}>
+      <InputField
+        label={tCommon("name")}
+        name="name"
+        defaultValue={person}
+        maxLength={NAME_LENGTH_MAX}
+        required
+      />
+    </FormDialog>
   );
 }

@@ -7,7 +7,7 @@ import { NOTE_LENGTH_MAX } from "#office/alerts/shared/silence-note";
 import { ReadFailure } from "../connection/read-status.tsx";
 import { send, type WriteResult } from "../connection/requests.ts";
 import { useRead } from "../connection/use-read.ts";
-import { Choice, type Fields, Form } from "../forms/forms.tsx";
+import { Choice, type Fields, Form, InputField } from "../forms/forms.tsx";
 import { SmallButton } from "../parts/controls.tsx";
 import { Dialog } from "../parts/dialog.tsx";
 import type { Column } from "../table/columns.ts";
@@ -56,10 +56,11 @@ export function SilenceButton({ alerts }: { readonly alerts: readonly Problem[] 
               name="for"
               options={DURATIONS.map((duration) => [duration, t(`silences.durations.${duration}`)])}
             />
-            <label>
-              {t("silences.optionalNote")}
-              <input name="note" maxLength={NOTE_LENGTH_MAX} autocomplete="off" />
-            </label>
+            <InputField
+              label={t("silences.optionalNote")}
+              name="note"
+              maxLength={NOTE_LENGTH_MAX}
+            />
           </Form>
         </Dialog>
       )}

@@ -12,7 +12,13 @@ import { errorText, type FailedRequest, send } from "../connection/requests.ts";
 import { settingsTexts } from "../forms/settings-texts.ts";
 import { useSaveEdit } from "../forms/use-save-edit.tsx";
 import { valueText } from "../forms/value-text.ts";
-import { focusOnOpen, SecondaryButton, SmallButton, submitting } from "../parts/controls.tsx";
+import {
+  focusOnOpen,
+  SecondaryButton,
+  SmallButton,
+  Suggestions,
+  submitting,
+} from "../parts/controls.tsx";
 import { compareNames, roomName, roomText } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { ComfortFields } from "./comfort-fields.tsx";
@@ -259,11 +265,7 @@ function PlaceField({ office, field, label, value, change }: PlaceProps) {
         autocomplete="off"
         onInput={(event) => change(event.currentTarget.value)}
       />
-      <datalist id={`room-${field}s`}>
-        {[...known].sort(compareNames).map((place) => (
-          <option key={place} value={place} />
-        ))}
-      </datalist>
+      <Suggestions id={`room-${field}s`} values={[...known].sort(compareNames)} />
       {known.size < 2 && <p class="note">{t("placeHint")}</p>}
     </div>
   );

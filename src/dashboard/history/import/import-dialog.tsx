@@ -8,7 +8,7 @@ import type { UnderstoodFile } from "#base/readings/files/interpret";
 import { describePlan, describeResult } from "#office/history/shared/import-plan";
 import { uploadImport } from "#office/history/shared/upload";
 import { reloadHistory } from "../../connection/read-cache.ts";
-import { SecondaryButton } from "../../parts/controls.tsx";
+import { SecondaryButton, Suggestions } from "../../parts/controls.tsx";
 import { Dialog } from "../../parts/dialog.tsx";
 import { useLocale, useTexts } from "../../texts/locale.ts";
 import { type ChosenFile, createSender, type FilesPreview, previewFiles } from "./chosen-files.ts";
@@ -66,11 +66,7 @@ export function ImportDialog({ rooms, close }: Props) {
             multiple
             onChange={(event) => choose(event.currentTarget)}
           />
-          <datalist id={ROOM_LIST_ID}>
-            {rooms.map((room) => (
-              <option key={room} value={room} />
-            ))}
-          </datalist>
+          <Suggestions id={ROOM_LIST_ID} values={rooms} />
           {preview && <Preview preview={preview} chosen={chosen} change={setChosen} />}
         </fieldset>
         <div role="status">
