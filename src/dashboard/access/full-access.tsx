@@ -171,5 +171,5 @@ function ItemText({ item }: { readonly item: Item }) {
   ];
 
   const title = t(`review.kinds.${kind}`, { name: name ?? shortId(id) });
-  return <RowText row={{ id, title, facts: facts.map((fact) => fact || null) }} />;
+  return <RowText title={title} facts={facts} />;
 }

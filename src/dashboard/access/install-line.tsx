@@ -40,6 +40,8 @@ export function InstallLine({ office, code }: InstallLineProps) {
   const defaultPiId = code === undefined ? findNewestPi(office) : office.self.id;
   const source = chosenSource ?? (releaseCommand ? RELEASE : defaultPiId);
   const pi = office.nodes.get(source);
+  const originFor = (node: NodeDocument) =>
+    node.id === servingInstaller.node ? askedOrigin() : originOf(node);
   const options = [...office.nodes.values()]
     .filter((node) => node.state === "online" || node === pi)
     .sort((left, right) => left.name.localeCompare(right.name))
@@ -53,12 +55,7 @@ export function InstallLine({ office, code }: InstallLineProps) {
           <Choice label={t("takeFrom")} options={options} value={source} choose={chooseSource} />
         </div>
       )}
-      {pi && source === servingInstaller.node && (
-        <CommandFromPi pi={pi} code={code} installer={servingInstaller} />
-      )}
-      {pi && source !== servingInstaller.node && (
-        <CommandFromOtherPi key={source} pi={pi} code={code} />
-      )}
+      {pi && <CommandFromPi key={source} pi={pi} origin={originFor(pi)} code={code} />}
       {!pi && releaseCommand && <Command line={releaseCommand} code={code} />}
     </>
   );
@@ -75,26 +72,19 @@ function findNewestPi({ nodes, self }: LiveOffice): string {
 
 interface CommandFromPiProps {
   readonly pi: NodeDocument;
+  /** The address at which this browser reaches the Pi, if there is one. */
+  readonly origin: string | undefined;
   readonly code: string | undefined;
 }
 
-function CommandFromOtherPi({ pi, code }: CommandFromPiProps) {
+function CommandFromPi({ pi, origin, code }: CommandFromPiProps) {
   const t = useTexts("access");
-  const origin = originOf(pi);
   const { data: installer, failure } = useInstaller(origin);
   if (origin && !installer && !failure) return <Loading />;
 
   // Check which Pi responded, because its IP address may now belong to a different Pi.
   if (installer?.node !== pi.id) return <p role="alert">{t("sourceSilent", { pi: pi.name })}</p>;
-  return <CommandFromPi pi={pi} code={code} installer={installer} />;
-}
 
-function CommandFromPi({
-  pi,
-  code,
-  installer,
-}: CommandFromPiProps & { installer: InstallerDocument }) {
-  const t = useTexts("access");
   const line = packageLine(installer, code);
   if (line === undefined) return <p>{t("noPackage", { pi: pi.name })}</p>;
   return <Command line={line} code={code} />;

@@ -6,11 +6,10 @@ import { Menu } from "../parts/menu.tsx";
 import type { Column } from "../table/columns.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 
-interface Row {
-  readonly id: string;
+interface RowTextProps {
   readonly title: string;
   /** Details to show after the title. Empty ones are left out. */
-  readonly facts: readonly (string | null)[];
+  readonly facts: readonly (string | false | null | undefined)[];
 }
 
 type Created = Pick<TokenDocument, "created_at" | "created_by">;
@@ -47,7 +46,7 @@ export function useLastColumns<T extends Created>(
   ];
 }
 
-export function RowText({ row: { title, facts } }: { readonly row: Row }) {
+export function RowText({ title, facts }: RowTextProps) {
   return (
     <span class="row-text">
       <b>{title}</b> <small>{facts.filter(Boolean).join(" · ")}</small>

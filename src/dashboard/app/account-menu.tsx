@@ -1,7 +1,7 @@
 // The menu in which the user signs in or out, and chooses a language, a temperature unit and a
 // colour theme.
 
-import { LANGUAGE_CODES } from "#base/language/languages";
+import { PAGE_OPTIONS } from "../browser/preferences.ts";
 import { useIsPhone } from "../browser/screen-size.ts";
 import { askToSignIn } from "../connection/credential.ts";
 import { signOut } from "../connection/session.ts";
@@ -11,9 +11,6 @@ import { Icon } from "../parts/icon.tsx";
 import { Menu, MenuItem } from "../parts/menu.tsx";
 import { languageName } from "../texts/language-name.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
-
-const DEGREES = ["C", "F"] as const;
-const THEMES = ["auto", "light", "dark"] as const;
 
 export function AccountMenu() {
   const { settings, change } = useLocale();
@@ -37,19 +34,19 @@ export function AccountMenu() {
       <hr />
       <RadioButtons
         title={t("language")}
-        options={LANGUAGE_CODES.map((code) => [code, languageName(code)])}
+        options={PAGE_OPTIONS.language.map((code) => [code, languageName(code)])}
         selected={settings.language}
         onSelect={(language) => change({ language })}
       />
       <RadioButtons
         title={t("temperature.title", { ns: "kinds" })}
-        options={DEGREES.map((value) => [value, `°${value}`])}
+        options={PAGE_OPTIONS.degrees.map((value) => [value, `°${value}`])}
         selected={settings.degrees}
         onSelect={(degrees) => change({ degrees })}
       />
       <RadioButtons
         title={t("theme")}
-        options={THEMES.map((value) => [value, t(`themes.${value}`)])}
+        options={PAGE_OPTIONS.theme.map((value) => [value, t(`themes.${value}`)])}
         selected={settings.theme}
         onSelect={(theme) => change({ theme })}
       />

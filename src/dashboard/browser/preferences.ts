@@ -17,7 +17,8 @@ export type PageChoices = Partial<PageSettings>;
 type Values = Readonly<Record<string, unknown>>;
 
 const STORAGE_KEY = "watercooler.choices";
-const ALLOWED = {
+/** The values that each setting can have. */
+export const PAGE_OPTIONS = {
   language: LANGUAGE_CODES,
   degrees: ["C", "F"],
   theme: ["auto", "light", "dark"],
@@ -49,7 +50,7 @@ export function settingsWith(choices: PageChoices, office: Values = {}): PageSet
 
 function pickValidChoices(values: Values): PageChoices {
   return Object.fromEntries(
-    Object.entries(ALLOWED).flatMap(([key, allowed]) => {
+    Object.entries(PAGE_OPTIONS).flatMap(([key, allowed]) => {
       const known = allowed.find((value) => value === values[key]);
       return known === undefined ? [] : [[key, known]];
     }),

@@ -21,6 +21,7 @@ import type {
   PlatformDocument,
 } from "#office/devices/schemas";
 import { deviceHref } from "../browser/route.ts";
+import { useInterval } from "../browser/timers.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { ReadFailure, ReadStatus } from "../connection/read-status.tsx";
 import { apiFetch, resultOf, send } from "../connection/requests.ts";
@@ -57,13 +58,10 @@ export function DiscoveredDevices(props: ListProps) {
 
 /** Keeps the Pis scanning for as long as the component is shown. */
 function useScan(): void {
-  useEffect(() => {
-    // This bypasses `send`, which would reload all data on the page after each request.
-    const scan = () => void resultOf(apiFetch("/v1/discovered-devices/scan", { method: "POST" }));
-    scan();
-    const timer = setInterval(scan, REFRESH_MS);
-    return () => clearInterval(timer);
-  }, []);
+  // This bypasses `send`, which would reload all data on the page after each request.
+  const scan = () => void resultOf(apiFetch("/v1/discovered-devices/scan", { method: "POST" }));
+  useEffect(scan, []);
+  useInterval(REFRESH_MS, scan);
 }
 
 function ScannedDevices({ office, room, whenNone }: ListProps) {

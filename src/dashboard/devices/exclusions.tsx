@@ -66,7 +66,7 @@ function ExclusionRow({ exclusion }: { readonly exclusion: ExclusionDocument }) 
   const undo = () => reloadChartsAfter(send("DELETE", `${PATH}/${id}`));
   return (
     <li>
-      <RowText row={{ id, title, facts }} />
+      <RowText title={title} facts={facts} />
       {may(useUser(), "administer") && <Form isMinor button={t("exclusions.undo")} submit={undo} />}
     </li>
   );

@@ -1,7 +1,7 @@
 // A drop-down menu for rarely used actions, such as renaming or removing something.
 
 import type { ComponentChildren, ComponentProps } from "preact";
-import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { Icon } from "./icon.tsx";
 
 /** The distance of a menu from its button and from the edges of the window, in pixels. */
@@ -37,6 +37,10 @@ export function Menu({ label, button, class: extraClass = "", children }: MenuPr
     const closeIfOutside = ({ target }: Event) => {
       if (!opener.current?.parentElement?.contains(target as Node)) setOpen(false);
     };
+    const onKey = (event: KeyboardEvent) => {
+      if (event.key === "Escape") close();
+      else if (panel.current) moveFocus(event, panel.current);
+    };
     const listeners = [
       ["scroll", place],
       ["resize", place],
@@ -46,21 +50,11 @@ export function Menu({ label, button, class: extraClass = "", children }: MenuPr
 
     place();
     for (const [type, listener] of listeners) window.addEventListener(type, listener, true);
+    window.addEventListener("keydown", onKey);
     return () => {
       for (const [type, listener] of listeners) window.removeEventListener(type, listener, true);
+      window.removeEventListener("keydown", onKey);
     };
-  }, [isOpen]);
-
-  useEffect(() => {
-    const menu = opener.current?.parentElement;
-    if (!isOpen || !menu) return;
-
-    const onKey = (event: KeyboardEvent) => {
-      if (event.key === "Escape") close();
-      else if (panel.current) moveFocus(event, panel.current);
-    };
-    window.addEventListener("keydown", onKey);
-    return () => window.removeEventListener("keydown", onKey);
   }, [isOpen]);
 
   // Focus the menu's button before the item's handler runs. If the item opens a dialog, the focus
