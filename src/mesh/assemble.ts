@@ -10,10 +10,7 @@
 
 import { Counters } from "#base/counters";
 import type { Address, NodeId } from "#base/id";
-import type { Log } from "#base/log";
-import type { Random } from "#base/random";
-import type { Clock } from "#base/time/time";
-import type { Timers } from "#base/time/timers";
+import type { Runtime } from "#base/runtime";
 import type { ConnectionTransport } from "./connections/port.ts";
 import type { Discovery } from "./discovery/discovery-port.ts";
 import { MeshDriver } from "./driver.ts";
@@ -40,7 +37,7 @@ export interface ProcessIdentity {
   sign(body: Uint8Array): Uint8Array;
 }
 
-export interface AssemblyOptions {
+export interface AssemblyOptions extends Runtime {
   readonly identity: ProcessIdentity;
   readonly trust: ReplicaPorts;
   readonly rules: KeyRules;
@@ -51,10 +48,6 @@ export interface AssemblyOptions {
   readonly store: Store;
   readonly transport: ConnectionTransport;
   readonly discovery: Discovery;
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly random: Random;
-  readonly log: Log;
   /** Called with the empty replica, before the stored data is loaded into it. */
   readonly prepare?: (replica: Replica) => void;
 }

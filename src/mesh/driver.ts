@@ -10,19 +10,17 @@
 
 import type { Counters } from "#base/counters";
 import type { Address, NodeId } from "#base/id";
-import type { Log } from "#base/log";
 import { forgetBriefResults } from "#base/once-per";
 import { limitFault } from "#base/problems/fault";
 import { REMOVED } from "#base/removed";
 import { ok, type Result } from "#base/result";
-import { type Clock, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
-import type { Timers } from "#base/time/timers";
+import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { ConnectionEvent, ConnectionTransport, PeerHello } from "./connections/port.ts";
 import { Dialer, reachableAddresses } from "./dialer.ts";
 import { DialBudget } from "./discovery/dial-budget.ts";
 import type { Discovery, Hint } from "./discovery/discovery-port.ts";
 import type { KeyRules } from "./key-rules.ts";
-import { CloneWatch, OwnIncarnations } from "./own-incarnations.ts";
+import { CloneWatch, OwnIncarnations, type OwnIncarnationsParts } from "./own-incarnations.ts";
 import { OTHERS_FLUSH_MS, OWN_FLUSH_MS, type Persistence, SELDOM_FLUSH_MS } from "./persistence.ts";
 import { type FrameCodec, WIRE_VERSION_MIN } from "./protocol/overlay/codec.ts";
 import type { OverlayEffect, ProtocolFault } from "./protocol/overlay/effects.ts";
@@ -32,7 +30,6 @@ import type { Misbehaviour } from "./protocol/overlay/peer-scores.ts";
 import { compareDots, type Entry, VALUE_BYTES_MAX } from "./protocol/replica/entry.ts";
 import { QUOTAS } from "./protocol/replica/origin-limits.ts";
 import type { AppliedRemovals, Replica } from "./protocol/replica/replica.ts";
-import type { EntryWriter } from "./protocol/replica/writer.ts";
 import { RegularTasks } from "./regular-tasks.ts";
 import type { Durability, Scrub, StoreFailure } from "./store/port.ts";
 import type { ToWrite, WriteFailure } from "./tables/table.ts";
@@ -56,24 +53,16 @@ const ANSWERED_MS = 10 * MINUTE_MS;
  */
 const CONNECTIONS_MAX = 64;
 
-export interface MeshDriverParts {
+export interface MeshDriverParts extends Omit<OwnIncarnationsParts, "announce" | "leave"> {
   readonly self: NodeId;
-  /** A random ID that is generated each time the process starts. */
-  readonly boot: string;
-  /** True if the data folder was created on another machine. */
-  readonly moved: boolean;
   readonly rules: KeyRules;
   readonly replica: Replica;
-  readonly writer: EntryWriter;
   readonly overlay: Overlay;
   readonly codec: FrameCodec;
   readonly transport: ConnectionTransport;
   readonly discovery: Discovery;
   readonly persistence: Persistence;
   readonly counters: Counters;
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly log: Log;
 }
 
 /**

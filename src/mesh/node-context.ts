@@ -2,10 +2,7 @@
 
 import type { Counters } from "#base/counters";
 import type { NodeId } from "#base/id";
-import type { Log } from "#base/log";
-import type { Random } from "#base/random";
-import type { Clock } from "#base/time/time";
-import type { Timers } from "#base/time/timers";
+import type { Runtime } from "#base/runtime";
 import type { MeshDriver } from "./driver.ts";
 import type { Replica } from "./protocol/replica/replica.ts";
 
@@ -13,14 +10,10 @@ import type { Replica } from "./protocol/replica/replica.ts";
  * The parts of a node that every service can use. A service that depends on other services receives
  * those separately.
  */
-export interface NodeContext {
+export interface NodeContext extends Runtime {
   readonly self: NodeId;
   readonly mesh: MeshDriver;
   /** This node's copy of the office's replicated data. */
   readonly replica: Replica;
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly random: Random;
-  readonly log: Log;
   readonly counters: Counters;
 }

@@ -8,9 +8,8 @@
 // they are "merged".
 
 import type { NodeId } from "#base/id";
-import type { Log } from "#base/log";
-import { type Clock, type Millis, SECOND_MS } from "#base/time/time";
-import type { Timers } from "#base/time/timers";
+import type { Runtime } from "#base/runtime";
+import { type Millis, SECOND_MS } from "#base/time/time";
 import type { Entry } from "./protocol/replica/entry.ts";
 import {
   decodeIncarnationStart,
@@ -27,15 +26,12 @@ const MERGE_MS_MAX = 3 * SECOND_MS;
 /** How long a yielding clone waits for the other process to merge its entries before it leaves. */
 const YIELD_MS_MAX = 8 * SECOND_MS;
 
-export interface OwnIncarnationsParts {
+export interface OwnIncarnationsParts extends Omit<Runtime, "random"> {
   /** A random ID that is generated each time the process starts. */
   readonly boot: string;
   /** True if the data folder was created on another machine. */
   readonly moved: boolean;
   readonly writer: EntryWriter;
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly log: Log;
   /** Broadcasts entries that this process wrote. */
   readonly announce: (entries: readonly Entry[]) => void;
   readonly leave: () => void;

@@ -4,15 +4,13 @@
 // A "channel" is one kind of value from one sensor. A "slow" value, such as temperature, changes
 // gradually, unlike motion. A "board" is a microcontroller, such as an Arduino on a serial port.
 
-import type { Log } from "#base/log";
 import type { Fault } from "#base/problems/fault";
-import type { Random } from "#base/random";
 import type { Kind } from "#base/readings/kind";
 import type { Passage } from "#base/readings/passage";
 import type { Reading } from "#base/readings/reading";
 import type { Previous } from "#base/readings/validity";
-import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
-import type { Timers } from "#base/time/timers";
+import type { Runtime } from "#base/runtime";
+import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { ChannelChoice, ChosenChannels } from "../wireless/channels.ts";
 
 /** Whether a sensor is working, simulated or failing. */
@@ -121,11 +119,7 @@ export const PORT_PATIENCE_MS = 5 * SECOND_MS;
 /** A port or GPIO line is working once it stays open this long. A faulty one closes immediately. */
 export const PORT_STEADY_MS = 2 * SECOND_MS;
 
-export interface SensorDeps {
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly random: Random;
-  readonly log: Log;
+export interface SensorDeps extends Runtime {
   /** The sensor's fault before this start, because a restart doesn't repair a stuck sensor. */
   readonly lastFault?: Fault | undefined;
   /** Returns the age of a leak sensor's latest state on any Pi, or Infinity if it is unknown. */

@@ -3,10 +3,9 @@
 // a list of addresses that the mesh can try to dial.
 
 import { type Address, parseAddress } from "#base/id";
-import type { Log } from "#base/log";
-import { jittered, type Random } from "#base/random";
-import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
-import type { Timers } from "#base/time/timers";
+import { jittered } from "#base/random";
+import type { Runtime } from "#base/runtime";
+import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { Discovery, Hint } from "./discovery-port.ts";
 
 /**
@@ -22,13 +21,9 @@ const JITTER = 0.3;
  */
 const RESET_MS = MINUTE_MS;
 
-export interface ConfiguredPeersOptions {
+export interface ConfiguredPeersOptions extends Runtime {
   /** Each peer is given as `host:port`. Host names are resolved on every dial. */
   readonly peers: readonly string[];
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly random: Random;
-  readonly log: Log;
 }
 
 /**

@@ -8,11 +8,10 @@
 
 import { Counters } from "#base/counters";
 import { splitAddress } from "#base/id";
-import type { Log } from "#base/log";
-import { jittered, type Random } from "#base/random";
+import { jittered } from "#base/random";
+import type { Runtime } from "#base/runtime";
 import { pause } from "#base/time/deadline";
-import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
-import type { Timers } from "#base/time/timers";
+import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { DiscoveryCache } from "./discovery-cache.ts";
 import type {
   AnnouncedServer,
@@ -69,14 +68,10 @@ const GOODBYE_MS_MAX = 1 * SECOND_MS;
 const SERVERS_MS = 2 * SECOND_MS;
 const SERVERS_MAX = 1_024;
 
-export interface DnsSdOptions {
+export interface DnsSdOptions extends Runtime {
   readonly announcement: ServiceAnnouncement;
   /** The names of the interfaces to use. By default, we use all interfaces except loopback. */
   readonly interfaces?: readonly string[];
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly random: Random;
-  readonly log: Log;
 }
 
 interface SegmentSocket {

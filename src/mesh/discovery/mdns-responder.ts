@@ -5,9 +5,9 @@
 // out. A "truncated" query (`flag_tc`) continues that list in further packets.
 
 import type { Answer, Question } from "dns-packet";
-import { jittered, type Random } from "#base/random";
-import { type Clock, type Millis, SECOND_MS } from "#base/time/time";
-import type { Timers } from "#base/time/timers";
+import { jittered } from "#base/random";
+import type { Runtime } from "#base/runtime";
+import { type Millis, SECOND_MS } from "#base/time/time";
 import type { IncomingPacket, PacketBudget, SegmentSender } from "./mdns-socket.ts";
 import { isSameRecord, lower, SERVICE_TYPE, TTL_S, ttlOf } from "./records.ts";
 
@@ -28,12 +28,9 @@ const REPEAT_MS = 1 * SECOND_MS;
 /** The maximum number of pending queries. A single response answers all of them. */
 const PENDING_MAX = 64;
 
-export interface SegmentParts {
+export interface SegmentParts extends Omit<Runtime, "log"> {
   readonly sender: SegmentSender;
   readonly budget: PacketBudget;
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly random: Random;
 }
 
 interface PendingQuery {

@@ -1,7 +1,7 @@
 // The entry point of discovery. It starts all sources of hints, and presents them to the mesh
 // driver as a single `Discovery`. A hint lists addresses at which another node might be reachable.
 
-import { ConfiguredPeers } from "./configured.ts";
+import { ConfiguredPeers, type ConfiguredPeersOptions } from "./configured.ts";
 import type {
   AnnouncedServer,
   Discovery,
@@ -14,10 +14,9 @@ import type {
 import { DnsSd, type DnsSdOptions } from "./dns-sd.ts";
 import { Libp2pMdns } from "./libp2p-mdns.ts";
 
-export interface DiscoveryOptions extends DnsSdOptions {
+export interface DiscoveryOptions extends DnsSdOptions, ConfiguredPeersOptions {
   /** The `mesh.discovery` setting. With "off", the node only uses its configured peers. */
   readonly mdns: "auto" | "off";
-  readonly peers: readonly string[];
 }
 
 /**

@@ -25,14 +25,12 @@ import {
 import { dirname, join } from "node:path";
 import { keyOfNodeId, type NodeId, nodeIdOfKey } from "#base/id";
 import { err, ok, type Result } from "#base/result";
-import { SEED_BYTES } from "#base/signer";
+import { SEED_BYTES, type Signer } from "#base/signer";
 
 /** An Ed25519 key pair. Its public key is the node's identity. */
-export interface Identity {
-  readonly id: NodeId;
+export interface Identity extends Signer {
   readonly publicKey: Uint8Array;
   readonly privateKeyPem: string;
-  sign(bytes: Uint8Array): Uint8Array;
 }
 
 export const KEY_FILE = "identity.pem";

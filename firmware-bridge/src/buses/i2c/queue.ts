@@ -3,7 +3,6 @@
 import { diagnose } from "#base/problems/diagnoses";
 import { type Diagnosis, DiagnosisError } from "#base/problems/diagnosis";
 import { withDeadline } from "#base/time/deadline";
-import type { Millis } from "#base/time/time";
 import { SECOND_MS } from "#base/time/time";
 import type { Timers } from "#base/time/timers";
 import type { BlockingBudget } from "../blocking-budget.ts";
@@ -101,8 +100,7 @@ export class I2cQueue implements I2cBus {
     return withDeadline(timers, OPERATION_MS_MAX, result, () => {
       const stateAtTimeout = state;
       state = "given up";
-      if (stateAtTimeout === "running")
-        return describeHangingChip(number, address, OPERATION_MS_MAX);
+      if (stateAtTimeout === "running") return describeHangingChip(number, address);
       // This bus was free, but hanging calls on other buses or files occupied all threads.
       if (stateAtTimeout === "next") return diagnose("others-hang", { path: `i2c-${number}` });
       return diagnose("i2c-hangs", { bus: number });
@@ -110,7 +108,7 @@ export class I2cQueue implements I2cBus {
   }
 }
 
-function describeHangingChip(number: number, address: number, afterMs: Millis): Diagnosis {
-  const seconds = afterMs / SECOND_MS;
+function describeHangingChip(number: number, address: number): Diagnosis {
+  const seconds = OPERATION_MS_MAX / SECOND_MS;
   return diagnose("i2c-chip-hangs", { address: hexOf(address), bus: number, seconds });
 }

@@ -6,13 +6,12 @@ import type { Passage, PassageDirection } from "#base/readings/passage";
 import type { Reading } from "#base/readings/reading";
 import type { Millis } from "#base/time/time";
 import { type LineDeps, LineWatch } from "../../buses/gpio/line-watch.ts";
+import type { LineRequest } from "../../buses/gpio/port.ts";
 import { type BaseConfig, type Sensor, type SensorHealth, toReading } from "../sensor.ts";
 
-interface DoorCounterConfig extends BaseConfig {
+interface DoorCounterConfig extends BaseConfig, Omit<LineRequest, "pin"> {
   readonly pinOutside: number;
   readonly pinInside: number;
-  readonly chip?: string;
-  readonly pull?: "up" | "down";
   /** Whether a broken beam gives a high level. Open-collector receivers give a low level. */
   readonly inverted: boolean;
 }

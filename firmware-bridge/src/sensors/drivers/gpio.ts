@@ -3,13 +3,11 @@
 import type { Reading } from "#base/readings/reading";
 import type { Millis } from "#base/time/time";
 import { type LineDeps, LineWatch } from "../../buses/gpio/line-watch.ts";
+import type { LineRequest } from "../../buses/gpio/port.ts";
 import { createFilterChain, type FilterChain } from "../filters/filters.ts";
 import { type BaseConfig, type Sensor, type SensorHealth, toReading } from "../sensor.ts";
 
-interface GpioConfig extends BaseConfig {
-  readonly pin: number;
-  readonly chip?: string;
-  readonly pull?: "up" | "down";
+interface GpioConfig extends BaseConfig, LineRequest {
   readonly kind: "motion" | "contact" | "leak";
   /** Whether a low level is reported as 1, and a high level as 0. */
   readonly inverted: boolean;

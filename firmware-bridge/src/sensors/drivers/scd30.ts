@@ -15,6 +15,7 @@ import {
   SensirionChip,
 } from "../../buses/i2c/sensirion.ts";
 import type { Measurement, MissingKind, PolledDriver } from "../polled-sensor.ts";
+import type { ScdConfig } from "./scd4x.ts";
 
 /** Commands (1.4). The argument of `START` is the air pressure in hPa, or 0 to use the altitude. */
 const START = 0x0010;
@@ -36,14 +37,6 @@ const INTERVAL_S = 2;
  */
 const PRESSURE_STEP_HPA = 5;
 
-interface Scd30Config extends I2cPlace {
-  /** In metres above sea level. */
-  readonly altitude?: number;
-  /** How much warmer the chip is than the room, in °C. */
-  readonly temperatureOffset?: number;
-  readonly selfCalibration?: boolean | undefined;
-}
-
 /**
  * Sensirion SCD30: CO₂, and the temperature and humidity at the chip. The driver never stops the
  * chip, because its self-calibration needs a week of uninterrupted measurements.
@@ -63,7 +56,7 @@ export class Scd30Driver implements PolledDriver {
   private hasCo2 = true;
 
   constructor(
-    private readonly config: Scd30Config,
+    private readonly config: ScdConfig,
     private readonly access: I2cAccess,
   ) {
     this.chip = new SensirionChip(config.address, access, COMMAND_MS);

@@ -25,7 +25,8 @@ const ANSWER_MS: Millis = 1;
 /** A scan only asks once, so it allows more time. */
 const IDENTIFY_MS: Millis = 10;
 
-interface Scd4xConfig extends I2cPlace {
+/** The settings of an SCD4x or SCD30. */
+export interface ScdConfig extends I2cPlace {
   /** The altitude in metres, which lets the chip correct its CO2 reading for the air pressure. */
   readonly altitude?: number;
   /** How much warmer the chip is than the room, in degC. */
@@ -41,7 +42,7 @@ export class Scd4xDriver implements PolledDriver {
   private pressure: number | undefined;
 
   constructor(
-    private readonly config: Scd4xConfig,
+    private readonly config: ScdConfig,
     private readonly access: I2cAccess,
   ) {
     this.chip = new SensirionChip(config.address, access, ANSWER_MS);
