@@ -4,6 +4,8 @@ import { parseMac } from "#base/mac";
 import { isContainerInterface } from "#base/network/interface-kinds";
 import { diagnose } from "#base/problems/diagnoses";
 import { DiagnosisError } from "#base/problems/diagnosis";
+import { mappingOf } from "#base/settings/values";
+import { parseJson } from "#base/text/json";
 import { SECOND_MS } from "#base/time/time";
 import { runTool } from "../run-tool.ts";
 import { type Neighbour, parseHostIp, type ReadNeighbours } from "./arp-table.ts";
@@ -26,17 +28,13 @@ export function createIpNeigh({ interfaces, command = ["ip"] }: IpNeighOptions):
         diagnose("tool-failed", { command: "ip neigh", error: error.message }),
       );
     });
-  return async () => parseIpNeigh(parseJson(await run()), interfaces);
+  return async () => parseIpNeigh(parseOutput(await run()), interfaces);
 }
 
-function parseJson(text: string): unknown {
-  // Some versions of iproute2 print nothing for an empty table.
-  if (text.trim() === "") return [];
-  try {
-    return JSON.parse(text);
-  } catch {
-    throw new DiagnosisError(diagnose("neighbours-not-json"));
-  }
+function parseOutput(text: string): unknown {
+  const answer = text.trim() === "" ? [] : parseJson(text);
+  if (answer === undefined) throw new DiagnosisError(diagnose("neighbours-not-json"));
+  return answer;
 }
 
 /** The most entries that we read. The kernel's limit (gc_thresh3) is 1024 per address family. */
@@ -68,9 +66,7 @@ export function parseIpNeigh(answer: unknown, interfaces: InterfaceList): Neighb
  * `confirmed` the number of seconds since the host last responded.
  */
 function parseEntry(entry: unknown, interfaces: InterfaceList): Neighbour | undefined {
-  if (typeof entry !== "object" || entry === null) return undefined;
-
-  const { dst, dev, lladdr, confirmed, state } = entry as Readonly<Record<string, unknown>>;
+  const { dst, dev, lladdr, confirmed, state } = mappingOf(entry);
   if (typeof dst !== "string" || typeof dev !== "string" || typeof lladdr !== "string") {
     return undefined;
   }

@@ -227,12 +227,7 @@ export class FilteredSensor implements Sensor {
 
   async stop(): Promise<void> {
     this.emit = undefined;
-    for (const channel of this.channels.values()) {
-      channel.cancelTimer?.();
-      channel.cancelExpiry?.();
-      channel.cancelDelayed?.();
-    }
-    this.channels.clear();
+    for (const { last } of this.channels.values()) this.forget(last);
     await this.driver.stop();
   }
 

@@ -2,7 +2,7 @@
 // Bluetooth-Devices/govee-ble.
 
 import type { Measurement } from "../../sensors/polled-sensor.ts";
-import { type Decoder, dataOf, failed } from "./format.ts";
+import { climate, type Decoder, dataOf, failed } from "./format.ts";
 
 /**
  * The company id under which older models send their manufacturer data in Bluetooth advertisements.
@@ -29,10 +29,7 @@ export const decodeGovee: Decoder = ({ name = "", manufacturerData }) => {
     return { model, ...readThermometer(oldFormat.subarray(1)), needsScanResponse: true };
   }
   if (oldFormat.length === 7) {
-    const values: Measurement[] = [
-      { kind: "temperature", value: oldFormat.readInt16LE(1) / 100 },
-      { kind: "humidity", value: oldFormat.readUInt16LE(3) / 100 },
-    ];
+    const values = climate(oldFormat.readInt16LE(1) / 100, oldFormat.readUInt16LE(3) / 100);
     return {
       model: "Govee H5074",
       values,
@@ -78,10 +75,6 @@ function readH5140(data: Buffer): Measurement[] {
 function readPackedClimate(data: Buffer, ...others: Measurement[]): Measurement[] {
   const digits = data.readUIntBE(0, 3) & 0x7fffff;
   const degrees = Math.floor(digits / 1_000) / (data.readInt8(0) < 0 ? -10 : 10);
-  const values: Measurement[] = [
-    { kind: "temperature", value: degrees },
-    { kind: "humidity", value: (digits % 1_000) / 10 },
-    ...others,
-  ];
+  const values = [...climate(degrees, (digits % 1_000) / 10), ...others];
   return degrees >= -40 && degrees <= 100 ? values : failed(values);
 }

@@ -1,7 +1,7 @@
 // Decodes the packets of Qingping sensors, as described in Bluetooth-Devices/qingping-ble.
 
 import type { Measurement } from "../../sensors/polled-sensor.ts";
-import { type Decoder, dataOf } from "./format.ts";
+import { climate, type Decoder, dataOf } from "./format.ts";
 
 export const QINGPING_UUID = 0xfdcd;
 /** The common combinations of the flags in the first byte. */
@@ -48,12 +48,7 @@ function readObject(header: number, id: number, data: Buffer): Measurement[] {
     return number === 0xffff ? Number.NaN : number;
   };
 
-  if (matches(0x01, 4)) {
-    return [
-      { kind: "temperature", value: data.readInt16LE(0) / 10 },
-      { kind: "humidity", value: word(2) / 10 },
-    ];
-  }
+  if (matches(0x01, 4)) return climate(data.readInt16LE(0) / 10, word(2) / 10);
 
   // The sensor sends 0 for open, 1 for closed and 2 for left open. Our contact is 1 when closed.
   if (matches(0x04, 1))

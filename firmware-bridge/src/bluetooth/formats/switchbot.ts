@@ -1,7 +1,6 @@
 // Decodes the packets of SwitchBot meters. See https://github.com/OpenWonderLabs/SwitchBotAPI-BLE.
 
-import type { Measurement } from "../../sensors/polled-sensor.ts";
-import { type Decoder, dataOf, failed } from "./format.ts";
+import { climate, type Decoder, dataOf, failed } from "./format.ts";
 
 export const SWITCHBOT_ID = 0x0969;
 /** Old firmware uses the company id of its chip's manufacturer, with only its address as data. */
@@ -33,18 +32,15 @@ export const decodeSwitchbot: Decoder = ({ serviceData, manufacturerData }) => {
   // The three climate bytes start at byte 8 of the manufacturer data, or at byte 3 of the service
   // data. Prefer the manufacturer data, which is more recent because it comes with every packet.
   const data = dataOf(manufacturerData, SWITCHBOT_ID);
-  const climate = data.length >= 11 ? data.subarray(8) : service.subarray(3);
-  if (model === undefined || climate.length < 3) return undefined;
+  const measured = data.length >= 11 ? data.subarray(8) : service.subarray(3);
+  if (model === undefined || measured.length < 3) return undefined;
 
   // The three climate bytes hold the tenths of a degree, the whole degrees and the humidity. The
   // highest bit of the whole degrees is set for a positive temperature.
-  const tenths = (climate.readUInt8(1) & 0x7f) * 10 + (climate.readUInt8(0) & 0x0f);
-  const sign = climate.readUInt8(1) & 0x80 ? 1 : -1;
-  const humidity = climate.readUInt8(2) & 0x7f;
-  const values: Measurement[] = [
-    { kind: "temperature", value: (sign * tenths) / 10 },
-    { kind: "humidity", value: humidity },
-  ];
+  const tenths = (measured.readUInt8(1) & 0x7f) * 10 + (measured.readUInt8(0) & 0x0f);
+  const sign = measured.readUInt8(1) & 0x80 ? 1 : -1;
+  const humidity = measured.readUInt8(2) & 0x7f;
+  const values = climate((sign * tenths) / 10, humidity);
   if (letter === CO2_MODEL && data.length >= 15) {
     const ppm = data.readUInt16BE(13);
     values.push({ kind: "co2", value: ppm <= CO2_PPM_MAX ? ppm : Number.NaN });

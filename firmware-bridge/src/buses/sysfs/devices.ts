@@ -16,8 +16,8 @@ export interface KernelChannel {
   readonly id: string;
   readonly file: string;
   /** The file with the number to add to a raw value. */
-  readonly offsetFile?: string;
-  readonly scaleFile?: string;
+  readonly offsetFile?: string | undefined;
+  readonly scaleFile?: string | undefined;
   /** Files that contain 1 while the driver knows that the value is wrong. */
   readonly faultFiles: readonly string[];
 }
@@ -51,14 +51,7 @@ export function iioChannels(files: readonly string[]): readonly KernelChannel[] 
       [`in_${id}_${suffix}`, `in_${type}_${suffix}`].find((name) => fileNames.has(name));
     const offsetFile = form === "raw" ? findRelatedFile("offset") : undefined;
     const scaleFile = form === "raw" ? findRelatedFile("scale") : undefined;
-    channels.set(id, {
-      kind,
-      id,
-      file,
-      ...(offsetFile === undefined ? {} : { offsetFile }),
-      ...(scaleFile === undefined ? {} : { scaleFile }),
-      faultFiles,
-    });
+    channels.set(id, { kind, id, file, offsetFile, scaleFile, faultFiles });
   }
   return [...channels.values()];
 }

@@ -56,7 +56,7 @@ export class IioDriver implements PolledDriver {
         if (typeof value !== "number") faults.push({ kind, reason: value });
         else values.push({ kind, value, ...part });
       } catch (error) {
-        faults.push({ kind, reason: explain(name, error) });
+        faults.push({ kind, reason: explainReadError(name, error) });
         // An error without a code is a timeout. Stop here, because the other files would hang too.
         if ((error as NodeJS.ErrnoException).code === undefined) break;
       }
@@ -97,7 +97,8 @@ export class IioDriver implements PolledDriver {
   }
 }
 
-function explain(name: string, error: unknown): Diagnosis {
+/** Explains why reading a kernel file of the chip called `name` failed. */
+export function explainReadError(name: string, error: unknown): Diagnosis {
   const { code } = error as NodeJS.ErrnoException;
   if (code === "ENOENT" || code === "ENODEV") return diagnose("chip-gone", { name });
   if (code === undefined) return diagnosisOfError(error);

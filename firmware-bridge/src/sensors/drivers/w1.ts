@@ -2,10 +2,10 @@
 // the kernel's files.
 
 import { diagnose } from "#base/problems/diagnoses";
-import { type Diagnosis, DiagnosisError } from "#base/problems/diagnosis";
-import { diagnosisOfError } from "#base/problems/fault-error";
+import { DiagnosisError } from "#base/problems/diagnosis";
 import type { SensorFiles } from "../../buses/sysfs/port.ts";
 import type { Measurement, PolledDriver } from "../polled-sensor.ts";
+import { explainReadError } from "./iio.ts";
 
 const ROOT = "/sys/bus/w1/devices";
 /** The family codes of DS18S20, DS1822, DS18B20, DS1825, DS28EA00. */
@@ -28,7 +28,7 @@ export class W1Driver implements PolledDriver {
   async measure(): Promise<readonly Measurement[]> {
     const id = this.wanted ?? (await this.findOnlyThermometer());
     const text = await this.files.read(`${ROOT}/${id}/w1_slave`).catch((error: unknown) => {
-      throw new DiagnosisError(explain(id, error));
+      throw new DiagnosisError(explainReadError(id, error));
     });
 
     const milli = parse(id, text);
@@ -63,12 +63,4 @@ function parse(id: string, text: string): number {
     throw new DiagnosisError(diagnose("w1-checksum", { id }));
   }
   return Number(milli);
-}
-
-function explain(id: string, error: unknown): Diagnosis {
-  const { code } = error as NodeJS.ErrnoException;
-  if (code === "ENOENT" || code === "ENODEV") return diagnose("chip-gone", { name: id });
-  return code === undefined
-    ? diagnosisOfError(error)
-    : diagnose("chip-silent", { name: id, error: code });
 }
