@@ -21,7 +21,6 @@ export function demoParameters(piCount: number): OverlayParameters {
 
   return {
     ...DEFAULT_PARAMETERS,
-    activeMin: NEIGHBOURS,
     activeMax: NEIGHBOURS,
     retryMsMax: RETRY_MS_MAX,
   };

@@ -1,7 +1,7 @@
 // Turns Valibot's validation issues into error messages for API clients.
 
 import * as v from "valibot";
-import { toSentence } from "#base/settings/mistake";
+import { asSentence } from "#base/text/as-sentence";
 
 /** Returns a one-line message that says which field of an input is invalid, and why. */
 export function explainIssue(issue: v.BaseIssue<unknown>): string {
@@ -18,7 +18,7 @@ export function explainIssue(issue: v.BaseIssue<unknown>): string {
     return `The field "${path}" is unknown. Check its spelling, or remove it.`;
   return issue.received === "undefined"
     ? `The required field "${path}" is missing.`
-    : `The value of "${path}" isn't valid. ${toSentence(messageOf(issue))}`;
+    : `The value of "${path}" isn't valid. ${asSentence(messageOf(issue))}`;
 }
 
 /**

@@ -86,13 +86,10 @@ export function assembleNode(parts: AssemblyOptions): AssembledNode {
   const moved = machine !== undefined && machine !== identity.machine;
 
   const writer = new EntryWriter(replica, {
-    self,
-    credential: identity.credential,
-    boot,
+    ...identity,
     moved,
     random,
     codec: parts.entryCodec,
-    sign: identity.sign,
     // When the writer has to write a value again, as after a restart, the value's table can convert
     // or drop it (`carryOver`), and update any age in it (`aged`).
     carryOver: (key, value) => rules.tables.carryOver(key, value),

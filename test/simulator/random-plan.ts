@@ -29,7 +29,7 @@ const READINGS_AT_ONCE = [1, 1, 5, 12];
 const PARAMETERS: readonly Partial<OverlayParameters>[] = [
   {},
   {},
-  { activeMax: 3, activeMin: 3, passiveMax: 6 },
+  { activeMax: 3, passiveMax: 6 },
   { syncBytesMax: 2_000 },
 ];
 /** Enough lost frames to need the repair of the broadcast tree. */

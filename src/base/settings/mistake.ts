@@ -2,6 +2,7 @@
 // a type and some values ("figures"), from which the dashboard builds a translated message.
 
 import type { BaseIssue } from "valibot";
+import { asSentence } from "../text/as-sentence.ts";
 
 /** The types of mistake. The comment after a type lists its figures. */
 export type MistakeType =
@@ -129,10 +130,10 @@ export function mistakeLine({ place, detail }: InputMistake, whole = "The value"
   const text = detail.replace("; did you mean ", ". Did you mean ").replace("; write ", ". Write ");
 
   for (const [opening, predicate] of OPENINGS) {
-    if (opening.test(text)) return toSentence(`${subject} ${text.replace(opening, predicate)}`);
+    if (opening.test(text)) return asSentence(`${subject} ${text.replace(opening, predicate)}`);
   }
 
-  return place.length === 0 ? toSentence(text) : `${subject} isn't valid. ${toSentence(text)}`;
+  return place.length === 0 ? asSentence(text) : `${subject} isn't valid. ${asSentence(text)}`;
 }
 
 /** Names a place at the start of a sentence, without the ID of a rule or destination. */
@@ -145,10 +146,4 @@ function describePlace(place: readonly string[]): string {
   if (section === "notifications" && id !== undefined) return describeWithin("The destination");
 
   return `The setting "${place.join(".")}"`;
-}
-
-/** Adds a missing full stop, and capitalises the first word unless it is a key or a path. */
-export function toSentence(text: string): string {
-  const capitalised = text.replace(/^[a-z](?=[a-z']* )/, (letter) => letter.toUpperCase());
-  return /[.?!]$/.test(capitalised) ? capitalised : `${capitalised}.`;
 }

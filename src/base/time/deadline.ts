@@ -29,16 +29,8 @@ export function withDeadline<T>(
         reject(why instanceof Error ? why : new DiagnosisError(why));
       });
     });
-    promise.then(
-      (value) => {
-        cancelTimer();
-        resolve(value);
-      },
-      (error: unknown) => {
-        cancelTimer();
-        reject(asError(error));
-      },
-    );
+    const settled = promise.then(resolve, (error: unknown) => reject(asError(error)));
+    void settled.finally(() => cancelTimer());
   });
 }
 

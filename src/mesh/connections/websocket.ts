@@ -52,14 +52,12 @@ export class WebSocketTransport implements ConnectionTransport {
   private stopped = false;
 
   constructor(private readonly options: WebSocketOptions) {
-    const { identity, keyPem, certificatePem, log, joinResponder } = options;
+    const { identity, joinResponder } = options;
     this.context = dialContext(options);
     this.table = new ConnectionTable(identity, () => performance.now());
     this.listener = new MeshListener({
-      keyPem,
-      certificatePem,
+      ...options,
       self: identity.self,
-      log,
       onRefused: (remote, reason) => this.table.emit({ type: "refused", remote, reason }),
       onConnectionRequest: (connection) => this.acceptConnection(connection),
       onJoinRequest: (connection) => {

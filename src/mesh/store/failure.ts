@@ -53,8 +53,7 @@ export function probeDisk(path: string): StoreFailure {
     const isOutOfInodes = inodes > 0 && freeInodes === 0;
     return freeBlocks === 0 || isOutOfInodes ? "full" : "broken";
   } catch (error) {
-    const code = codeOf(error);
-    if (code === "ENOSPC" || code === "EDQUOT") return "full";
-    return ["EROFS", "EACCES", "EPERM"].includes(code) ? "read-only" : "broken";
+    // This is a system error, so it never leads to another probe.
+    return failureOf(error, path);
   }
 }

@@ -17,7 +17,6 @@ interface OriginRow {
   readonly number: number;
   readonly origin: NodeId;
   readonly coverage: string;
-  readonly sum: number;
 }
 
 interface EntryRow {
@@ -26,21 +25,21 @@ interface EntryRow {
   readonly body: Uint8Array;
   readonly signature: Uint8Array;
   readonly heard_wall_ms: number;
-  readonly sum: number;
 }
 
 interface PeerRow {
   readonly id: NodeId;
   readonly addresses: string;
   readonly last_linked_wall_ms: number;
-  readonly sum: number;
 }
 
 interface MetaRow {
   readonly key: string;
   readonly value: string;
-  readonly sum: number;
 }
+
+/** A row as it is stored, with the checksum of its other columns. */
+type Checksummed<Row> = Row & { readonly sum: number };
 
 /** Reads and writes the tables of an open database, with prepared statements. */
 export class Rows {
@@ -140,7 +139,7 @@ function prepare(db: Database) {
   // `named` gives each column an explicit alias, as in `key AS key`. Otherwise, the names in a
   // result would come from the schema in the file, where a flipped bit could change their case.
   const select = <Row>(columns: string, from: string) =>
-    db.prepare<[], Row>(`SELECT ${named(`${columns}, sum`)} FROM ${from}`);
+    db.prepare<[], Checksummed<Row>>(`SELECT ${named(`${columns}, sum`)} FROM ${from}`);
   return {
     origins: select<OriginRow>("origin, number, coverage", "origins ORDER BY number"),
     entries: select<EntryRow>(
@@ -184,7 +183,7 @@ function checksumOf(
   return filled.reduce((sum, part) => crc32(part, sum), crc32(JSON.stringify(parts)));
 }
 
-function originChecksum({ origin, number, coverage }: Omit<OriginRow, "sum">): number {
+function originChecksum({ origin, number, coverage }: OriginRow): number {
   return checksumOf([origin, number, coverage]);
 }
 
@@ -196,14 +195,10 @@ function entryChecksum(
   return checksumOf([origin, key, heardWallMs, body.length], [body, signature]);
 }
 
-function peerChecksum({
-  id,
-  addresses,
-  last_linked_wall_ms: connectedMs,
-}: Omit<PeerRow, "sum">): number {
+function peerChecksum({ id, addresses, last_linked_wall_ms: connectedMs }: PeerRow): number {
   return checksumOf([id, addresses, connectedMs]);
 }
 
-function metaChecksum({ key, value }: Omit<MetaRow, "sum">): number {
+function metaChecksum({ key, value }: MetaRow): number {
   return checksumOf([key, value]);
 }

@@ -212,20 +212,14 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
   readonly example: LwwMapDeclaration<K, V>["example"];
   readonly log: LwwMapDeclaration<K, V>["log"];
   readonly logCategory: LwwMapDeclaration<K, V>["logCategory"];
-  private readonly schema: LwwMapDeclaration<K, V>["schema"];
-  private readonly whyTooLong: LwwMapDeclaration<K, V>["whyTooLong"];
-  private readonly rules: Pick<LwwMapDeclaration<K, V>, "hasFields" | "isDeletion">;
   privateKeys?(key: K): boolean;
 
-  constructor(declaration: LwwMapDeclaration<K, V>) {
+  constructor(private readonly declaration: LwwMapDeclaration<K, V>) {
     super(declaration);
     this.usesReserve = declaration.usesReserve;
     this.example = declaration.example;
     this.log = declaration.log;
     this.logCategory = declaration.logCategory;
-    this.schema = declaration.schema;
-    this.whyTooLong = declaration.whyTooLong;
-    this.rules = declaration;
     if (declaration.isPrivate) this.privateKeys = declaration.isPrivate;
   }
 
@@ -430,7 +424,7 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
    * person who made the write.
    */
   parse(entryKey: string, json: string | undefined): Result<Written<K, V>, WriteRefusal> {
-    const { schema } = this;
+    const { schema, whyTooLong } = this.declaration;
     const refuse = (detail: string) => err(invalid(entryKey, detail));
     const key = this.keyOf(entryKey);
     if (key === undefined || utf8(entryKey).length > KEY_BYTES_MAX)
@@ -439,7 +433,7 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
 
     const excessBytes = utf8(json).length - JSON_BYTES_MAX;
     if (excessBytes > 0) {
-      const mistake = this.whyTooLong?.(parseJson(json), excessBytes);
+      const mistake = whyTooLong?.(parseJson(json), excessBytes);
       if (mistake !== undefined) return err(invalid(entryKey, mistake.detail, mistake));
       const why = reason("byte-length", { max: JSON_BYTES_MAX });
       return err(
@@ -469,7 +463,7 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
   ): readonly Edit[] {
     // Deleting a deleted row changes nothing, so the changes that lost are still shown.
     if (value === undefined && before && before.row === undefined) return before.state.edits;
-    if (this.deletes(value) || !this.rules.hasFields?.(key)) return editRow(write);
+    if (this.deletes(value) || !this.declaration.hasFields?.(key)) return editRow(write);
     if (before && !this.deletes(before.winner.value)) return editFields(before.state, value, write);
     if (defaults === undefined) return editRow(write);
 
@@ -485,7 +479,7 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
   }
 
   private deletes(value: V | undefined): boolean {
-    return value === undefined || this.rules.isDeletion?.(value) === true;
+    return value === undefined || this.declaration.isDeletion?.(value) === true;
   }
 
   private priorityOf({ edits, publicWrite: { value } }: ValidWrite<K, V>): number {

@@ -9,7 +9,7 @@ import { at, expect, type Scenario, settledOffice, whole, within } from "./scena
 
 /** Two meshes with full views that have never met, and a partition between them. */
 function halvesThatNeverMet(options: WorldOptions) {
-  const world = new World({ ...options, parameters: { activeMax: 3, activeMin: 3 } });
+  const world = new World({ ...options, parameters: { activeMax: 3 } });
   const hosts = Array.from({ length: 8 }, (_, place) => world.add(`pi-${place}`));
   const reconnect = world.partition(hosts.slice(0, 4), hosts.slice(4));
   for (const host of hosts) host.start();
@@ -61,7 +61,7 @@ export const partitions: readonly Scenario[] = [
     about: "30 nodes are cut into halves for 10 minutes: they are one mesh again within 20 s",
     run: (options) => {
       // So few that the views of each half are full without the other half.
-      const parameters = { activeMax: 4, activeMin: 4, passiveMax: 5 };
+      const parameters = { activeMax: 4, passiveMax: 5 };
       const { world, hosts } = settledOffice({ ...options, parameters }, 30);
       const reconnect = world.partition(hosts.slice(0, 15), hosts.slice(15));
       // So the halves must find each other by themselves.

@@ -13,7 +13,7 @@ import { at, expect, type Scenario, whole } from "./scenario.ts";
 const HOSTS = 14;
 const ROUNDS = 12;
 /** With small views and messages, a few nodes reach all limits of the protocol. */
-const SMALL = { activeMax: 3, activeMin: 3, passiveMax: 6, syncBytesMax: 2_000 };
+const SMALL = { activeMax: 3, passiveMax: 6, syncBytesMax: 2_000 };
 
 function writeAll(host: SimHost, round: number): void {
   host.write(`setting ${round % 3}`, `${round}`, "durable");

@@ -84,16 +84,16 @@ export const OVERLAY_MISTAKES: readonly NamedMistake[] = [
   {
     name: "a DISCONNECT is ignored",
     file: "protocol/overlay/hyparview.ts",
-    from: '    if (this.removeActive(peer.id, "disconnected") === undefined) return;',
+    from: "    if (this.removeActive(peer.id) === undefined) return;",
     to: '    if (peer.id !== "x") return;',
   },
   {
     name: "a node that sent DISCONNECT is forgotten",
     file: "protocol/overlay/hyparview.ts",
-    from: `"disconnected") === undefined) return;
+    from: `removeActive(peer.id) === undefined) return;
     this.views.addPassive(peer);
 `,
-    to: `"disconnected") === undefined) return;
+    to: `removeActive(peer.id) === undefined) return;
     this.views.removePassive(peer.id);
 `,
   },
@@ -303,7 +303,7 @@ export const OVERLAY_MISTAKES: readonly NamedMistake[] = [
   {
     name: "a neighbour stays after its connection was lost",
     file: "protocol/overlay/hyparview.ts",
-    from: `    if (this.removeActive(id, "connection-lost") !== undefined) this.maintainAtMs = nowMs;
+    from: `    if (this.removeActive(id) !== undefined) this.maintainAtMs = nowMs;
 `,
     to: "",
   },

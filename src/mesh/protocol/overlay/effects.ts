@@ -17,7 +17,7 @@ export type OverlayEffect =
   | { readonly type: "dial"; readonly peer: Peer }
   | { readonly type: "close"; readonly peer: NodeId }
   | { readonly type: "neighbor-up"; readonly peer: NodeId }
-  | { readonly type: "neighbor-down"; readonly peer: NodeId; readonly reason: DownReason }
+  | { readonly type: "neighbor-down"; readonly peer: NodeId }
   /** Report entries that changed the replica to the store and the application. */
   | { readonly type: "deliver"; readonly entries: readonly Entry[] }
   /** A direct message has arrived. */
@@ -29,12 +29,6 @@ export type OverlayEffect =
    * fetched later.
    */
   | { readonly type: "deferred"; readonly origin: NodeId };
-
-/**
- * With "disconnected", the neighbour has dropped this node. With "evicted", this node has dropped
- * the neighbour.
- */
-export type DownReason = "connection-lost" | "silent" | "disconnected" | "evicted";
 
 /**
  * A fault that is counted against the connection on which it occurred.

@@ -14,7 +14,7 @@ import type { Address, NodeId } from "#base/id";
 import { jittered, type Random } from "#base/random";
 import type { Millis } from "#base/time/time";
 import { TokenBucket } from "#base/token-bucket";
-import type { DownReason, OverlayEffect } from "./effects.ts";
+import type { OverlayEffect } from "./effects.ts";
 import type { Message, NeighborAnswer, Peer, Priority } from "./messages.ts";
 import { type OverlayParameters, PEERS_MAX } from "./parameters.ts";
 import { AddressBook, type Chooser, Views } from "./views.ts";
@@ -124,7 +124,7 @@ export class Hyparview {
     const isExpected = this.requests.has(peer.id) || this.views.active.has(peer.id);
     if (!isExpected && this.views.active.size === 0) this.requestNeighbor(peer, "join", nowMs);
     if (this.requests.get(peer.id)?.purpose === "contact") this.joinThrough(peer, nowMs);
-    return this.takeEffects();
+    return this.outbox.take();
   }
 
   connectionDown(id: NodeId, nowMs: Millis): readonly OverlayEffect[] {
@@ -134,8 +134,8 @@ export class Hyparview {
     this.outbox.connectionDown(id);
     this.requests.delete(id);
     this.keepAlives.forget(id);
-    if (this.removeActive(id, "connection-lost") !== undefined) this.maintainAtMs = nowMs;
-    return this.takeEffects();
+    if (this.removeActive(id) !== undefined) this.maintainAtMs = nowMs;
+    return this.outbox.take();
   }
 
   dialFailed(id: NodeId, nowMs: Millis): readonly OverlayEffect[] {
@@ -150,7 +150,7 @@ export class Hyparview {
     const canBackOff = this.addressBook.get(id) !== undefined;
     if (!this.views.isPassiveHalfEmpty || !canBackOff) this.views.removePassive(id);
     this.addressBook.failed(id, nowMs);
-    return this.takeEffects();
+    return this.outbox.take();
   }
 
   /** Records a peer that discovery has found. We try the peer when we need a neighbour. */
@@ -159,7 +159,7 @@ export class Hyparview {
     this.addressBook.add(peer);
     if (this.views.hasRoom) this.views.addPassive(this.addressBook.get(peer.id) ?? peer);
     if (this.views.active.size === 0) this.maintainAtMs = nowMs;
-    return this.takeEffects();
+    return this.outbox.take();
   }
 
   message(from: NodeId, message: Message, nowMs: Millis): readonly OverlayEffect[] {
@@ -169,7 +169,7 @@ export class Hyparview {
     const active = this.views.active.get(from);
     if (active !== undefined) active.lastHeardMs = nowMs;
     this.onMessage(peer, message, nowMs);
-    return this.takeEffects();
+    return this.outbox.take();
   }
 
   /** Runs the timers that are due. `silentNodes` lists the members that have long been silent. */
@@ -177,13 +177,13 @@ export class Hyparview {
     if (nowMs >= this.pingAtMs) this.keepAlive(nowMs);
     if (nowMs >= this.maintainAtMs) this.maintain(nowMs, silentNodes);
     if (nowMs >= this.shuffleAtMs + this.shuffleBackoffMs) this.shuffle(nowMs);
-    return this.takeEffects();
+    return this.outbox.take();
   }
 
   /** Sends DISCONNECT to all neighbours, for a graceful shutdown. */
   stop(): readonly OverlayEffect[] {
     for (const id of [...this.views.active.keys()]) this.evict(id);
-    return this.takeEffects();
+    return this.outbox.take();
   }
 
   /** Two nodes that only have each other are as isolated as a node without neighbours. */
@@ -279,7 +279,7 @@ export class Hyparview {
   }
 
   private onDisconnect(peer: Peer, nowMs: Millis): void {
-    if (this.removeActive(peer.id, "disconnected") === undefined) return;
+    if (this.removeActive(peer.id) === undefined) return;
     this.views.addPassive(peer);
     this.addressBook.failed(peer.id, nowMs);
     this.maintainAtMs = nowMs;
@@ -334,7 +334,7 @@ export class Hyparview {
 
     for (const [id, active] of [...this.views.active]) {
       if (nowMs - active.lastHeardMs > silentMs) {
-        this.removeActive(id, "silent");
+        this.removeActive(id);
         this.addressBook.failed(id, nowMs);
         this.outbox.add({ type: "close", peer: id });
         continue;
@@ -366,8 +366,7 @@ export class Hyparview {
 
   /** Fills the active view with peers from the passive view (section 4.3). */
   private fill(nowMs: Millis): void {
-    const { activeMin, activeMax } = this.parameters;
-    let wanted = Math.min(activeMin, activeMax) - this.views.active.size - this.requests.size;
+    let wanted = this.parameters.activeMax - this.views.active.size - this.requests.size;
     // Once we have joined, the contacts that are still being dialled won't be asked to become
     // neighbours. Their requests were subtracted above, so add them back.
     if (this.phase === "joined") wanted += this.listRequests("contact").length;
@@ -537,10 +536,10 @@ export class Hyparview {
     this.outbox.add({ type: "neighbor-up", peer: peer.id });
   }
 
-  private removeActive(id: NodeId, reason: DownReason): Peer | undefined {
+  private removeActive(id: NodeId): Peer | undefined {
     const peer = this.views.deactivate(id);
     if (peer === undefined) return undefined;
-    this.outbox.add({ type: "neighbor-down", peer: id, reason });
+    this.outbox.add({ type: "neighbor-down", peer: id });
     this.shuffleBackoffMs = 0;
     this.addressBook.forgetRefusals();
     // Keep the peer for a retry, because most interruptions are short.
@@ -549,7 +548,7 @@ export class Hyparview {
   }
 
   private evict(id: NodeId): void {
-    const peer = this.removeActive(id, "evicted");
+    const peer = this.removeActive(id);
     if (peer === undefined) return;
     this.views.addPassive(peer);
     const message = { type: "disconnect", contacts: this.views.contacts(id) } as const;
@@ -568,10 +567,6 @@ export class Hyparview {
 
   private send(peer: Peer, message: Message, nowMs: Millis): void {
     this.outbox.send(this.addressBook.get(peer.id) ?? peer, message, nowMs);
-  }
-
-  private takeEffects(): readonly OverlayEffect[] {
-    return this.outbox.take();
   }
 }
 

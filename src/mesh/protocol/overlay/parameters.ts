@@ -14,10 +14,11 @@ import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 
 /** The overlay's tuning parameters. `DEFAULT_PARAMETERS` explains where the values come from. */
 export interface OverlayParameters {
-  /** The maximum number of neighbours (the active view). */
+  /**
+   * The maximum number of neighbours (the active view). A node with fewer looks for more in its
+   * passive view. Unlike in the HyParView paper, an evicted node does so immediately.
+   */
   readonly activeMax: number;
-  /** A node with fewer neighbours looks for more in its passive view. */
-  readonly activeMin: number;
   /** The maximum number of backup peers (the passive view). */
   readonly passiveMax: number;
   readonly addressBookMax: number;
@@ -76,8 +77,6 @@ export const DEFAULT_PARAMETERS: OverlayParameters = {
   // 10,000 nodes and a fanout of 4.
   activeMax: 5,
   passiveMax: 30,
-  // Unlike in the paper, an evicted node immediately looks for a new neighbour.
-  activeMin: 5,
   // This is enough for five floors of Pis, plus the Pis that they replaced.
   addressBookMax: 1_024,
   activeWalkLength: 6,

@@ -10,6 +10,7 @@
 
 import type { NodeId } from "#base/id";
 import { jittered, type Random } from "#base/random";
+import { setNewest } from "#base/set-newest";
 import { type Millis, SECOND_MS } from "#base/time/time";
 import type { Dot, Entry } from "../replica/entry.ts";
 import type { OverlayEffect } from "./effects.ts";
@@ -114,11 +115,7 @@ export class Plumtree {
     this.noteLag(missed === undefined ? 0 : nowMs - missed.sinceMs, nowMs);
     this.missing.delete(name);
 
-    this.recent.set(name, key);
-    if (this.recent.size > RECENT_MAX) {
-      const oldest = this.recent.keys().next().value;
-      if (oldest !== undefined) this.recent.delete(oldest);
-    }
+    setNewest(this.recent, name, key, RECENT_MAX);
 
     const nextRound = Math.min(round + 1, ROUND_MAX);
     for (const peer of this.eager) {

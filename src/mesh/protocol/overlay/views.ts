@@ -23,7 +23,6 @@ const CONTACTS_MAX = 8;
 export interface ActivePeer {
   readonly peer: Peer;
   readonly chosenBy: Chooser;
-  readonly sinceMs: Millis;
   lastHeardMs: Millis;
 }
 
@@ -54,7 +53,7 @@ export class Views {
   activate(peer: Peer, chosenBy: Chooser, nowMs: Millis): void {
     if (peer.id === this.self || !this.hasRoom) return;
     this.removePassive(peer.id);
-    this.active.set(peer.id, { peer, chosenBy, sinceMs: nowMs, lastHeardMs: nowMs });
+    this.active.set(peer.id, { peer, chosenBy, lastHeardMs: nowMs });
   }
 
   deactivate(id: NodeId): Peer | undefined {

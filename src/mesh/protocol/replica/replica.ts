@@ -404,11 +404,8 @@ export class Replica {
     const { origin } = state;
     this.digests.delete(origin);
     this.wholeDigest = undefined;
-    let rows = this.changes.get(origin);
-    if (rows === undefined) {
-      rows = new Set();
-      this.changes.set(origin, rows);
-    }
+    const rows = this.changes.get(origin) ?? new Set();
+    this.changes.set(origin, rows);
     if (row !== undefined) rows.add(row);
     for (const removedRow of state.takeRemovedRows()) rows.add(removedRow);
   }
