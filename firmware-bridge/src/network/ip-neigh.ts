@@ -32,6 +32,7 @@ export function createIpNeigh({ interfaces, command = ["ip"] }: IpNeighOptions):
 }
 
 function parseOutput(text: string): unknown {
+  // Some versions of iproute2 print nothing for an empty table.
   const answer = text.trim() === "" ? [] : parseJson(text);
   if (answer === undefined) throw new DiagnosisError(diagnose("neighbours-not-json"));
   return answer;

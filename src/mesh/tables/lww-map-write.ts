@@ -11,12 +11,11 @@ import { bytes, nested, optional, record, text, uint } from "#base/bytes/tlv";
 import { keyOfNodeId, type NodeId, nodeIdOfKey, parseNodeId } from "#base/id";
 import { isSameJson } from "#base/settings/values";
 import { parseJson } from "#base/text/json";
-import { compareStamps } from "#base/time/hlc";
 import { WALL_MS_MAX } from "#base/time/time";
 import { compareTexts } from "../protocol/crdt/lattice.ts";
 import { type Attribution, type Edit, editRow } from "../protocol/crdt/remove-wins-map.ts";
 import {
-  compareVersioned,
+  compareWriteIds,
   isSameWrite,
   type Replacing,
   seenWrites,
@@ -143,15 +142,12 @@ export function isBounded(value: unknown, depth: number): boolean {
   return depth > 0 && Object.values(value).every((inner) => isBounded(inner, depth - 1));
 }
 
-const breakTie = compareVersioned<string | undefined>((left = "", right = "") =>
-  compareTexts(left, right),
-);
-
 /** Returns the writes that no other write has replaced, without duplicates and the latest first. */
 export function concurrentWrites<W extends StoredWrite>(writes: readonly W[]): readonly W[] {
+  // The value keeps the order total, even if an origin signs two values with the same version.
   const latestFirst = (left: W, right: W) =>
-    compareStamps(right.stamp, left.stamp) ||
-    breakTie(right, left) ||
+    compareWriteIds(right, left) ||
+    compareTexts(right.value ?? "", left.value ?? "") ||
     compareTexts(left.by, right.by);
 
   return unreplaced(writes)

@@ -1,32 +1,41 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import fc from "fast-check";
-import type { NodeId } from "#base/id";
+import { type NodeId, nodeIdOfKey } from "#base/id";
 import type { Stamp } from "#base/time/hlc";
-import { compareTexts, type Lattice } from "#mesh/protocol/crdt/lattice";
+import { type Lattice } from "#mesh/protocol/crdt/lattice";
 import {
   addToCounter,
   counterValue,
   type PnCounter,
   pnCounter,
 } from "#mesh/protocol/crdt/pn-counter";
-import { compareVersioned, type Versioned } from "#mesh/protocol/crdt/versioned-register";
+import { compareWriteIds, replacing } from "#mesh/protocol/crdt/versioned-register";
+import { concurrentWrites, type StoredWrite } from "#mesh/tables/lww-map-write";
 
-const ORIGINS = ["a", "b", "c"] as NodeId[];
+const ORIGINS = [1, 2, 3].map((byte) => nodeIdOfKey(new Uint8Array(32).fill(byte)));
 const origin = fc.constantFrom(...ORIGINS);
 const stamp: fc.Arbitrary<Stamp> = fc.record(
   { wallMs: fc.nat(3), counter: fc.nat(2) },
   { noNullPrototype: true },
 );
-const versioned: fc.Arbitrary<Versioned<string>> = fc.record(
-  {
+const write = fc
+  .record({
     version: fc.integer({ min: 1, max: 3 }),
     stamp,
     origin,
     value: fc.constantFrom("x", "y", "z"),
-  },
-  { noNullPrototype: true },
-);
+  })
+  .map(
+    (fields): StoredWrite => ({
+      ...fields,
+      by: fields.origin,
+      seen: [],
+      below: 0,
+      author: undefined,
+      edits: undefined,
+    }),
+  );
 
 /** Checks the laws of a lattice with three of its states. */
 function checkLattice<T>(lattice: Lattice<T>, states: fc.Arbitrary<readonly [T, T, T]>): void {
@@ -101,22 +110,23 @@ test("counters are a lattice", () => {
 });
 
 test("the order of writes is total, even if an origin signs two values with one version", () => {
-  const order = compareVersioned<string>(compareTexts);
+  const order = compareWriteIds;
   fc.assert(
-    fc.property(versioned, versioned, versioned, (a, b, c) => {
+    fc.property(write, write, write, (a, b, c) => {
       assert.equal(Math.sign(order(a, b)), -Math.sign(order(b, a)) + 0);
-      if (order(a, b) === 0) assert.deepEqual(a, b);
+      assert.deepEqual(concurrentWrites([a, b]), concurrentWrites([b, a]));
+      const twin = { ...a, value: b.value };
+      assert.deepEqual(concurrentWrites([a, twin]), concurrentWrites([twin, a]));
       if (order(a, b) <= 0 && order(b, c) <= 0) assert.ok(order(a, c) <= 0);
     }),
   );
 });
 
 test("a write replaces the writes that it had seen, whatever the clocks say", () => {
-  const order = compareVersioned<string>(compareTexts);
   fc.assert(
-    fc.property(versioned, origin, stamp, fc.string(), (seen, by, when, value) => {
-      const later = { version: seen.version + 1, stamp: when, origin: by, value };
-      assert.ok(order(later, seen) > 0);
+    fc.property(write, write, (seen, other) => {
+      const later = { ...other, ...replacing([seen]) };
+      assert.deepEqual(concurrentWrites([seen, later]), [later]);
     }),
   );
 });

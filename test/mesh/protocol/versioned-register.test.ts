@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { nodeIdOfKey } from "#base/id";
 import {
-  compareVersioned,
+  compareWriteIds,
   hasSeenVersion,
   type Replacing,
   replacing,
@@ -21,7 +21,7 @@ test("concurrent writes both remain, and the later one ranks higher", () => {
   const later = writeBy(2, 20, first);
 
   assert.deepEqual(unreplaced([first, earlier, later]), [earlier, later]);
-  assert.ok(compareVersioned(() => 0)(later, earlier) > 0);
+  assert.ok(compareWriteIds(later, earlier) > 0);
 });
 
 test("a version that is reused after a loss of data isn't replaced, unless it is a copy", () => {

@@ -18,9 +18,6 @@ export interface Lattice<T> {
   equals(left: T, right: T): boolean;
 }
 
-/** A comparator that defines a total order, so it only returns zero for equal values. */
-export type Order<T> = (left: T, right: T) => number;
-
 /** Compares strings by UTF-16 code units, so that the result doesn't depend on the locale. */
 export function compareTexts(left: string, right: string): number {
   if (left < right) return -1;

@@ -15,9 +15,13 @@
 // another room, both changes apply. If both rename it, the later name wins and the other is "lost".
 
 import { isMapping, isSameJson, type Values, valueAt, withValue } from "#base/settings/values";
-import { compareStamps } from "#base/time/hlc";
-import { compareTexts } from "./lattice.ts";
-import { hasSeenVersion, isSameWrite, type Replacing, type WriteId } from "./versioned-register.ts";
+import {
+  compareWriteIds,
+  hasSeenVersion,
+  isSameWrite,
+  type Replacing,
+  type WriteId,
+} from "./versioned-register.ts";
 
 /** Records who made a write. The mesh stores this for display, and never interprets it. */
 export interface Attribution {
@@ -226,11 +230,7 @@ function compareEdits(left: Edit | undefined, right: Edit | undefined): number {
   if (left === undefined) return right === undefined ? 0 : -1;
   if (right === undefined) return 1;
 
-  return (
-    compareStamps(left.stamp, right.stamp) ||
-    left.version - right.version ||
-    compareTexts(left.origin, right.origin)
-  );
+  return compareWriteIds(left, right);
 }
 
 /**

@@ -10,7 +10,7 @@
 import { bytes, many, nested, type RecordOf, record, uint } from "#base/bytes/tlv";
 import { keyOfNodeId, type NodeId } from "#base/id";
 import { compareStamps, type Stamp } from "#base/time/hlc";
-import { compareTexts, type Order } from "./lattice.ts";
+import { compareTexts } from "./lattice.ts";
 
 /** The identity of a write to a key. */
 export interface WriteId {
@@ -20,25 +20,16 @@ export interface WriteId {
   readonly origin: NodeId;
 }
 
-/** A value of a last-writer-wins register. */
-export interface Versioned<T> extends WriteId {
-  readonly value: T;
-}
-
 /**
- * Returns the comparator of a last-writer-wins register (Shapiro et al., INRIA RR-7506, 2011). It
- * compares by version, then timestamp, then origin, and finally by value.
- *
- * The version comes first so that a write always beats the writes that its author had seen, and a
- * wrong clock only affects concurrent writes. The value comes last so that the order is total even
- * if an origin signs two values with the same version.
+ * Orders concurrent writes as a last-writer-wins register does (Shapiro et al., INRIA RR-7506,
+ * 2011): by timestamp, then version, and finally by origin.
  */
-export function compareVersioned<T>(order: Order<T>): Order<Versioned<T>> {
-  return (left, right) =>
-    left.version - right.version ||
+export function compareWriteIds(left: WriteId, right: WriteId): number {
+  return (
     compareStamps(left.stamp, right.stamp) ||
-    compareTexts(left.origin, right.origin) ||
-    order(left.value, right.value);
+    left.version - right.version ||
+    compareTexts(left.origin, right.origin)
+  );
 }
 
 /**
@@ -62,7 +53,8 @@ type SeenWrite = RecordOf<typeof seenFields>;
 export const seenWrites = (id: number) => many(nested(id, record(seenFields)), SEEN_COUNT_MAX);
 
 /** A write that lists the writes which it replaces. */
-export interface Replacing<T> extends Versioned<T> {
+export interface Replacing<T> extends WriteId {
+  readonly value: T;
   readonly seen: readonly SeenWrite[];
   /** All versions up to and including this one are replaced too. It is 0 until `seen` overflows. */
   readonly below: number;
@@ -152,7 +144,7 @@ function listedWritesOfOrigin({ seen }: Replacing<unknown>, origin: NodeId): rea
 
 function isExactly(
   { version, wallMs, counter }: Omit<SeenWrite, "origin">,
-  write: Pick<Versioned<unknown>, "version" | "stamp">,
+  write: WriteId,
 ): boolean {
   const { stamp } = write;
   return version === write.version && wallMs === stamp.wallMs && counter === stamp.counter;
