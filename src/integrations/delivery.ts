@@ -52,10 +52,15 @@ export function pauseMs(failures: number, jitter: number): Millis {
   return Math.min(PAUSE_MS_MAX, doubled) * (0.75 + jitter / 2);
 }
 
-/** Converts a requested delay in seconds to capped milliseconds, or to undefined if invalid. */
-export function requestedPauseMs(seconds: unknown): Millis | undefined {
+/**
+ * Returns the temporary failure of a system that has answered. `seconds` is the delay that it has
+ * asked for, which is capped, and is ignored if it is invalid.
+ */
+export function askedToWait(reason: Diagnosis, seconds: unknown): Failure {
+  const failure = { outcome: "later", reason, isAnswer: true } as const;
   const spanMs = Number(seconds) * SECOND_MS;
-  return Number.isFinite(spanMs) && spanMs >= 0 ? Math.min(AFTER_MS_MAX, spanMs) : undefined;
+  if (!Number.isFinite(spanMs) || spanMs < 0) return failure;
+  return { ...failure, afterMs: Math.min(AFTER_MS_MAX, spanMs) };
 }
 
 /** Tracks the outcomes of this node's attempts to reach one system. */
@@ -140,11 +145,5 @@ export function deliveryOf({ status, headers }: HttpReply): Delivery {
   }
 
   // A header that holds a date is ignored, because this machine's clock can be years off.
-  const afterMs = requestedPauseMs(headers["retry-after"] ?? headers["x-ratelimit-reset"]);
-  return {
-    outcome: "later",
-    reason,
-    isAnswer: true,
-    ...(afterMs === undefined ? {} : { afterMs }),
-  };
+  return askedToWait(reason, headers["retry-after"] ?? headers["x-ratelimit-reset"]);
 }

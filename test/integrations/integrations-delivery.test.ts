@@ -9,7 +9,7 @@ import type { MattermostSettings } from "#config/integrations/mattermost";
 import { create } from "#integrations/chat/mattermost/mattermost";
 import { replyTo, withoutMentions } from "#integrations/chat/reply";
 import type { IntegrationContext } from "#integrations/context";
-import { deliveryOf, pauseMs, requestedPauseMs } from "#integrations/delivery";
+import { askedToWait, deliveryOf, pauseMs } from "#integrations/delivery";
 import { sanitiseLine, textOf } from "#integrations/notifier";
 import { askFeature } from "#office/ask/feature";
 import { phoneChange } from "#office/people/changes";
@@ -106,6 +106,7 @@ test("retry delays grow up to a limit, and vary randomly", () => {
 });
 
 test("a retry delay that a server requests is capped at one hour", () => {
+  const requestedPauseMs = (seconds: unknown) => Object(askedToWait("HTTP 429", seconds)).afterMs;
   assert.equal(requestedPauseMs("3"), 3_000);
   assert.equal(requestedPauseMs("99999999"), 3_600_000);
   for (const none of [undefined, "", "x", -1, "Wed, 21 Oct 2026 07:28:00 GMT"]) {

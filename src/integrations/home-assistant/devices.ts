@@ -18,23 +18,16 @@ import {
   actuatorComponent,
   type Component,
   flagComponent,
-  NO,
+  flagOf,
   readingComponent,
   stateOf,
   targetComponent,
   thermostatComponent,
   thermostatState,
   valueAt,
-  YES,
 } from "./entities.ts";
 import type { RetainedMessage } from "./retained.ts";
 import type { Topics } from "./topics.ts";
-
-/** Maps a boolean to the state of a binary sensor. Undefined has no entry, and means "unknown". */
-const FLAGS: ReadonlyMap<boolean | undefined, string> = new Map([
-  [true, YES],
-  [false, NO],
-]);
 
 export interface OfficeView {
   readonly rooms: readonly FullRoomView[];
@@ -179,7 +172,7 @@ function roomDevice(
   if (room.occupancy !== undefined) {
     const { state: occupancy } = room.occupancy;
     components.occupancy = flagComponent("occupancy", `${id}_occupancy`);
-    state.occupancy = FLAGS.get(occupancy && occupancy === "taken") ?? null;
+    state.occupancy = flagOf(occupancy && occupancy === "taken");
   }
 
   const usage = roomState(room);
@@ -203,8 +196,7 @@ function roomDevice(
     components[key] = flagComponent(key, `${id}_${key}`);
 
     // A contact is true when closed, whereas the entity is on if any of the contacts is open.
-    const openFlag = fresh.every(({ value }) => value) ? NO : YES;
-    state[key] = fresh.length === 0 ? null : openFlag;
+    state[key] = fresh.length === 0 ? null : flagOf(fresh.some(({ value }) => !value));
   }
 
   for (const kind of targetKinds(room)) {
@@ -221,8 +213,7 @@ function roomDevice(
     const key = `actuator_${actuator}`;
     const commandTopic = commandTopicIfWritable("actuator", actuator);
     components[key] = actuatorComponent(name, { key, id: `${id}_${key}`, commandTopic });
-    const onFlag = current === "on" ? YES : NO;
-    state[key] = current === null ? null : onFlag;
+    state[key] = current === null ? null : flagOf(current === "on");
   }
 
   const thermostat = thermostats.find((candidate) => candidate.room === room.room);
@@ -254,9 +245,7 @@ function nodeDevice(
   const components: Record<string, Component> = {
     [key]: { ...flagComponent(key, `${id}_${key}`), entity_category: "diagnostic" },
   };
-  const state: Record<string, string | number | null> = {
-    [key]: FLAGS.get(node.state === "online") ?? null,
-  };
+  const state = { [key]: flagOf(node.state === "online") };
 
   const info = {
     ...infoOf(id, node.name, "Pi", node.api[0]),
@@ -299,7 +288,7 @@ function sensorDevice(
     if (isSlowKind(kind)) slowKeys.push(channel);
   }
 
-  const info = infoOf(id, name, "Device", undefined);
+  const info = infoOf(id, name, "Device");
   return { id, stateTopic: topics.state("device", device), info, components, state, slowKeys };
 }
 
@@ -325,16 +314,11 @@ function peopleDevice(
     state[key] = isIn === null ? null : presence;
   }
 
-  const info = infoOf(id, "People", "People", undefined);
+  const info = infoOf(id, "People", "People");
   return { id, stateTopic: topics.state("people"), info, components, state };
 }
 
-function infoOf(
-  id: string,
-  name: string,
-  model: string,
-  url: string | undefined,
-): AnnouncedDevice["info"] {
+function infoOf(id: string, name: string, model: string, url?: string): AnnouncedDevice["info"] {
   const base = { identifiers: [id], name, manufacturer: "Watercooler", model };
   return url === undefined ? base : { ...base, configuration_url: url };
 }

@@ -24,17 +24,8 @@ export interface Component {
   readonly [option: string]: string | number | boolean | null | readonly string[];
 }
 
-interface KindClass {
-  readonly platform: "sensor" | "binary_sensor";
-  /** Home Assistant derives the name from the class, in the language of the user. */
-  readonly device_class?: string;
-  /** The name of an entity that has no device class. */
-  readonly name?: string;
-  readonly unit_of_measurement?: string;
-  readonly suggested_display_precision?: number;
-}
-
-function classOf(kind: Kind): KindClass {
+/** An entity with a device class needs no name, because Home Assistant translates the class. */
+function classOf(kind: Kind): Component {
   const device_class = KINDS[kind].deviceClass;
   const named = device_class === undefined ? { name: titleOf(kind) } : { device_class };
   if (isBooleanKind(kind)) return { platform: "binary_sensor", ...named };
@@ -57,9 +48,11 @@ function titleOf(kind: Kind): string {
 /** The step size of a target's input in Home Assistant. The default is 1. */
 const TARGET_STEPS: Partial<Record<Kind, number>> = { temperature: 0.5, voltage: 0.1 };
 
-/** Home Assistant's values for yes and no. */
-export const YES = "ON";
-export const NO = "OFF";
+/** Converts a boolean to the state of a binary sensor or a switch. Null means "unknown". */
+export function flagOf(value: boolean | undefined): "ON" | "OFF" | null {
+  if (value === undefined) return null;
+  return value ? "ON" : "OFF";
+}
 
 /** Returns a template that reads a key of the JSON state. Missing or null means "unknown". */
 export function valueAt(key: string): string {
@@ -188,6 +181,5 @@ export function stateOf(kind: Kind, value: number | undefined): number | string 
   if (value === undefined) return null;
   if (!isBooleanKind(kind)) return value;
 
-  const isOn = kind === "contact" ? value === 0 : value !== 0;
-  return isOn ? YES : NO;
+  return flagOf(kind === "contact" ? value === 0 : value !== 0);
 }

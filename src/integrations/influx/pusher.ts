@@ -205,16 +205,13 @@ export class Pusher implements Integration {
       return;
     }
 
+    const reason = `HTTP ${reply.status}${this.quoteReply(reply)}`;
     const isInvalid = INVALID_LINES.includes(reply.status);
     if (delivery.outcome !== "delivered" && !isInvalid) {
-      return this.fail({
-        ...delivery,
-        reason: `${englishOf(delivery.reason)}${this.quoteReply(reply)}`,
-      });
+      return this.fail({ ...delivery, reason });
     }
 
     // Don't resend a batch with invalid lines. The database has already stored its valid lines.
-    const reason = `HTTP ${reply.status}${this.quoteReply(reply)}`;
     if (isInvalid) this.context.counters.warn(`${this.host} refused some readings`, reason);
     this.count(isInvalid ? "refused" : "delivered", length);
     this.attempts.succeed();

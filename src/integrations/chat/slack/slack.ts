@@ -17,7 +17,7 @@ import { pause } from "#base/time/deadline";
 import { SECOND_MS } from "#base/time/time";
 import type { SlackSettings } from "#config/integrations/slack";
 import type { IntegrationContext } from "../../context.ts";
-import { DELIVERED, type Delivery, type Failure, requestedPauseMs } from "../../delivery.ts";
+import { askedToWait, DELIVERED, type Delivery, type Failure } from "../../delivery.ts";
 import { ChatBot, type ChatSession } from "../bot.ts";
 import type { ChatService, Post } from "../service.ts";
 
@@ -65,7 +65,7 @@ export function create(settings: SlackSettings, context: IntegrationContext): Ch
 class Slack extends ChatBot {
   readonly name = "slack";
   private readonly dispatcher = createDispatcher();
-  private web: WebClient | undefined;
+  private readonly web: WebClient;
   private bot: { readonly team: string; readonly user: string } | undefined;
 
   constructor(
@@ -73,6 +73,7 @@ class Slack extends ChatBot {
     context: IntegrationContext,
   ) {
     super(context);
+    this.web = new WebClient(settings.bot_token, this.options());
   }
 
   /**
@@ -84,9 +85,6 @@ class Slack extends ChatBot {
   }
 
   async post({ channel, text, thread }: Post): Promise<Delivery> {
-    // Only `open` normally creates the client, but a Pi that hasn't connected to Slack must be able
-    // to send test messages too.
-    this.web ??= new WebClient(this.settings.bot_token, this.options());
     try {
       await this.web.chat.postMessage({
         channel,
@@ -105,10 +103,6 @@ class Slack extends ChatBot {
   }
 
   protected async open(): Promise<ChatSession | Failure> {
-    const { settings } = this;
-    const options = this.options();
-    this.web = new WebClient(settings.bot_token, options);
-
     let account: WebAPICallResult & { team_id?: string; user_id?: string; user?: string };
     try {
       account = await this.web.auth.test();
@@ -118,15 +112,11 @@ class Slack extends ChatBot {
 
     const { team_id: team = "", user_id: user = "", user: name = "" } = account;
     this.bot = { team, user };
-    return this.connect(settings.app_token, options, name);
+    return this.connect(name);
   }
 
   /** Opens the socket. The session has the bot's name in `as`, and `lost` resolves when it ends. */
-  private async connect(
-    appToken: string,
-    clientOptions: WebClientOptions,
-    name: string,
-  ): Promise<ChatSession | Failure> {
+  private async connect(name: string): Promise<ChatSession | Failure> {
     const { timers } = this.context;
     const logger = silentLogger();
     const connection = new AbortController();
@@ -134,10 +124,10 @@ class Slack extends ChatBot {
     // We reconnect ourselves. If Slack refused the library's automatic reconnection, the unhandled
     // rejection would end the process.
     const socket = new SocketModeClient({
-      appToken,
+      appToken: this.settings.app_token,
       logger,
       autoReconnectEnabled: false,
-      clientOptions,
+      clientOptions: this.options(),
       dispatcher: createDispatcher({ signal: connection.signal }),
     });
 
@@ -237,14 +227,7 @@ function classifyError(error: unknown, refusalCode: DiagnosisCode): Failure {
   };
 
   if (code === ErrorCode.RateLimitedError) {
-    const afterMs = requestedPauseMs(retryAfter);
-    const reason = diagnose("slack-pause", { seconds: String(retryAfter) });
-    return {
-      outcome: "later",
-      reason,
-      isAnswer: true,
-      ...(afterMs === undefined ? {} : { afterMs }),
-    };
+    return askedToWait(diagnose("slack-pause", { seconds: String(retryAfter) }), retryAfter);
   }
 
   const slackError = data?.error ?? "";
