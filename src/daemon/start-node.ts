@@ -90,8 +90,7 @@ export async function startNode(given: Config, ports: RunPorts): Promise<Result<
   // `isForgotten` means that this Pi has been removed from the office.
   if (data.value.membership.removed || mesh.isForgotten) mesh.leaveAsRemoved();
 
-  const { services, api, officeUrl, network, working, isInHealthCheck, setupLink } =
-    await createNode(config, ports, data.value, opened);
+  const { services, api, context } = await createNode(config, ports, data.value, opened);
   const stop = () => services.stop();
   try {
     await services.start();
@@ -106,11 +105,12 @@ export async function startNode(given: Config, ports: RunPorts): Promise<Result<
     httpsAddresses: api.httpsAddresses(),
     meshAddresses: opened.transport.bound(),
     urls: () => api.urls(),
-    officeUrl,
-    network,
-    working,
-    isInHealthCheck,
-    setupLink,
+    officeUrl: () => (mesh.isForgotten ? undefined : context.officeUrl()),
+    network: context.use(networkFeature),
+    working: () => (mesh.isForgotten ? [] : workingParts(context)),
+    isInHealthCheck: () =>
+      context.use(updatesFeature).status?.health_check?.version === ports.version,
+    setupLink: () => context.use(accessFeature).setup.link(),
     // A removed Pi has nothing more to save, which must not look like a hang to the watchdog.
     storeAskedMs: () =>
       mesh.isForgotten ? ports.clock.monotonicMs() : opened.persistence.lastFlushMs,
@@ -213,22 +213,7 @@ async function createNode(config: Config, ports: RunPorts, data: NodeData, opene
     { stop: () => api.stopLiveUpdates() },
     gate,
   ];
-  const services = new NodeLifecycle(context, { always, whileMember });
-
-  const network = context.use(networkFeature);
-  const working = () => (mesh.isForgotten ? [] : workingParts(context));
-  const isInHealthCheck = () =>
-    context.use(updatesFeature).status?.health_check?.version === ports.version;
-  const setupLink = () => context.use(accessFeature).setup.link();
-  return {
-    services,
-    api,
-    officeUrl: () => (mesh.isForgotten ? undefined : context.officeUrl()),
-    network,
-    working,
-    isInHealthCheck,
-    setupLink,
-  };
+  return { services: new NodeLifecycle(context, { always, whileMember }), api, context };
 }
 
 /**

@@ -5,8 +5,9 @@
 // command is killed. The node therefore also deletes them after a few minutes, and whenever it
 // stops or starts. At startup, it deletes the files of an interrupted extraction too.
 
-import { mkdirSync, rmSync, statfsSync, statSync } from "node:fs";
+import { mkdirSync, rmSync, statfsSync } from "node:fs";
 import { join } from "node:path";
+import { statOf } from "#base/optional-file";
 import { err, ok, type Result } from "#base/result";
 import type { Service, WriteRefusal } from "#base/service";
 import { pause } from "#base/time/deadline";
@@ -95,9 +96,7 @@ export class DatabaseCopies implements Service {
   }
 
   private checkSpace(files: readonly string[]): void {
-    const sizes = files.map((file) =>
-      statSync(join(this.context.config.dataDir, file), { throwIfNoEntry: false }),
-    );
+    const sizes = files.map((file) => statOf(join(this.context.config.dataDir, file)));
     const neededMb = sizes.reduce((sum, stat) => sum + (stat?.size ?? 0) / 1e6, RESERVE_MB);
 
     const { bavail: freeBlocks, bsize: blockBytes } = statfsSync(this.context.config.dataDir);

@@ -1,11 +1,12 @@
 // Limits a node's memory without the kernel's memory controller, which Raspberry Pi OS turns off.
 // It takes the heap limit of Node.js (`--max-old-space-size`), and applies it to the whole process.
 
-import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { getHeapStatistics } from "node:v8";
 import * as v from "valibot";
 import type { Log } from "#base/log";
+import { textOrEmpty } from "#base/optional-file";
 import { type Fault, fault } from "#base/problems/fault";
 import { type Clock, DAY_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { Timers } from "#base/time/timers";
@@ -61,7 +62,7 @@ export class MemoryLimit {
   start(): void {
     const { clock, timers, log } = this.parts;
     timers.set(CHECK_MS, () => this.check());
-    if (!v.safeParse(outOfMemoryReportSchema, readTextOrEmpty(this.path)).success) return;
+    if (!v.safeParse(outOfMemoryReportSchema, textOrEmpty(this.path)).success) return;
 
     log.write("warn", "Watercooler stopped last time because it was using too much memory.");
     this.shownUntilMs = clock.monotonicMs() + SHOWN_MS;
@@ -107,14 +108,6 @@ export class MemoryLimit {
  */
 function usedBytes(): number {
   // The lines look like "VmRSS:    81234 kB".
-  const lines = readTextOrEmpty("/proc/self/status").matchAll(/^Vm(?:RSS|Swap):\s*(\d+) kB/gm);
+  const lines = textOrEmpty("/proc/self/status").matchAll(/^Vm(?:RSS|Swap):\s*(\d+) kB/gm);
   return [...lines].reduce((bytes, [, kib]) => bytes + 1_024 * Number(kib), 0);
-}
-
-function readTextOrEmpty(path: string): string {
-  try {
-    return readFileSync(path, "utf8");
-  } catch {
-    return "";
-  }
 }
