@@ -1,8 +1,8 @@
 // The `Cli` object that every command receives, with an API client and helpers for output.
 
+import { EXIT, ExitError } from "#base/exit";
 import type { Degrees } from "#base/language/degrees";
 import { visibleJson } from "#base/text/visible-text";
-import { selfSchema } from "#office/status/schemas";
 import type { NodeClient } from "./client.ts";
 import { apiClient, type NodeApiOptions } from "./connect.ts";
 import type { CliDeps } from "./deps.ts";
@@ -36,10 +36,14 @@ export interface Cli extends CliDeps {
   zone(): Promise<Zone>;
 }
 
-export function cliOf(deps: CliDeps, options: NodeApiOptions): Cli {
+export function cliOf(deps: CliDeps, options: NodeApiOptions & { readonly csv?: true }): Cli {
+  if (options.csv && options.json) {
+    throw new ExitError(EXIT.usage, "Use either --csv or --json, not both.");
+  }
+
   let client: NodeClient | undefined;
   // A command that already has its data mustn't fail over the unit or the time zone.
-  const fetchSelf = () => cli.api.get("/v1/nodes/self/status", selfSchema).catch(() => undefined);
+  const fetchSelf = () => cli.api.self().catch(() => undefined);
 
   const cli: Cli = {
     ...deps,

@@ -12,10 +12,12 @@ import { EXIT, ExitError } from "#base/exit";
 import { renameFormerFields } from "#base/former-fields";
 import { explainFailure, failureCode } from "#base/network/connection-failure";
 import type { InputMistake } from "#base/settings/mistake";
+import { mappingOf } from "#base/settings/values";
 import { asSentence } from "#base/text/as-sentence";
 import { parseJson } from "#base/text/json";
 import { visibleDocument } from "#base/text/visible-text";
 import { type AccessDocument, accessSchema } from "#office/access/schemas";
+import { type SelfDocument, selfSchema } from "#office/status/schemas";
 import { PinnedAddress } from "./pinned-address.ts";
 
 /** The default time limit for a response, which is enough for a Pi under load. */
@@ -124,6 +126,11 @@ export class NodeClient {
     return this.get("/v1/access", accessSchema);
   }
 
+  /** Returns the status of the Pi that responds. */
+  self(): Promise<SelfDocument> {
+    return this.get("/v1/nodes/self/status", selfSchema);
+  }
+
   /** Returns the `Authorization` header for all requests, or undefined if there is no token. */
   async authorization(): Promise<string | undefined> {
     this.token ??= this.findToken();
@@ -149,6 +156,11 @@ export class NodeClient {
 
   async get<const S extends v.GenericSchema>(path: string, schema: S) {
     return this.checked(path, await this.raw(path), schema);
+  }
+
+  /** Fetches a list whose items have the given schema. */
+  list<const S extends v.GenericSchema>(path: string, item: S): Promise<v.InferOutput<S>[]> {
+    return this.get(path, v.array(item));
   }
 
   async post<const S extends v.GenericSchema>(path: string, body: object, schema: S) {
@@ -239,10 +251,7 @@ export class NodeClient {
   }
 
   private explain(status: number, document: unknown): string {
-    const { detail, title } = Object(visibleDocument(document)) as {
-      detail?: unknown;
-      title?: unknown;
-    };
+    const { detail, title } = mappingOf(visibleDocument(document));
 
     if (typeof detail === "string" && detail !== "") return detail;
     if (typeof title === "string" && title !== "") return `${title} (HTTP ${status})`;

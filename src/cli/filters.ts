@@ -2,6 +2,7 @@
 // of the same names, so the Pi interprets them with the office's clock and time zone.
 
 import { type Command, Option } from "commander";
+import type * as v from "valibot";
 import type { Cli } from "./cli.ts";
 import { resolveTypedRoom } from "./room-names.ts";
 
@@ -43,6 +44,16 @@ export async function applyFilters(cli: Cli, path: string, filters: Filters): Pr
 
   if (query.size === 0) return path;
   return `${path}${path.includes("?") ? "&" : "?"}${query}`;
+}
+
+/** Fetches those items of a list that match the user's filters. */
+export async function fetchFiltered<const S extends v.GenericSchema>(
+  cli: Cli,
+  path: string,
+  item: S,
+  filters: Filters,
+) {
+  return cli.api.list(await applyFilters(cli, path, filters), item);
 }
 
 /** Returns the line for an empty list. `unfiltered` says that the office has no such items. */

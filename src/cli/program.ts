@@ -96,10 +96,6 @@ export async function createProgram(
   }
 
   program.helpCommand("help [command]", "show help for a command");
-  for (const command of program.commands) {
-    command.exitOverride().copyInheritedSettings(program);
-    for (const sub of command.commands) sub.exitOverride().copyInheritedSettings(program);
-  }
   return program;
 }
 

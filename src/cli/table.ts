@@ -64,13 +64,8 @@ export function table(
   const headings = columns.map(({ title }): Cell => ({ text: title, tone: "dim" }));
   return [headings, ...rows]
     .map((row) => {
-      const cells = visible.map(({ index, width }, position) =>
-        renderCell(
-          row[index] ?? "",
-          position === visible.length - 1 ? "last" : "padded",
-          width,
-          terminal,
-        ),
+      const cells = visible.map(({ index, width }) =>
+        renderCell(row[index] ?? "", width, terminal),
       );
       return `${cells.join(GAP).trimEnd()}\n`;
     })
@@ -85,15 +80,10 @@ export function inTone(
   return terminal.colour === "on" && text !== "" ? `\x1b[${COLOURS[tone]}m${text}\x1b[0m` : text;
 }
 
-function renderCell(
-  cell: Cell,
-  place: "padded" | "last",
-  width: number,
-  terminal: Terminal,
-): string {
+function renderCell(cell: Cell, width: number, terminal: Terminal): string {
   const letters = [...textOf(cell)];
   const text = letters.length > width ? `${letters.slice(0, width - 1).join("")}…` : textOf(cell);
-  const padding = place === "last" ? "" : " ".repeat(Math.max(0, width - letters.length));
+  const padding = " ".repeat(Math.max(0, width - letters.length));
   return (typeof cell === "string" ? text : inTone({ ...cell, text }, terminal)) + padding;
 }
 

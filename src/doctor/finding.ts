@@ -9,8 +9,8 @@ export function fine(check: string, message: string): Finding {
   return { check, state: "ok", message };
 }
 
-export function warning(check: string, message: string, fix: string): Finding {
-  return { check, state: "warn", message, fix };
+export function warning(check: string, message: string, fix?: string): Finding {
+  return { check, state: "warn", message, ...(fix !== undefined && { fix }) };
 }
 
 /** Returns a warning that a check couldn't run. Saying nothing would suggest that all is well. */
@@ -18,8 +18,8 @@ export function unchecked(check: string, subject: string, reason: string): Findi
   return warning(check, `Can't check ${subject}.`, reason);
 }
 
-export function failure(check: string, message: string, fix: string): Finding {
-  return { check, state: "fail", message, fix };
+export function failure(check: string, message: string, fix?: string): Finding {
+  return { check, state: "fail", message, ...(fix !== undefined && { fix }) };
 }
 
 /** Whether the node with this configuration runs on this machine now. */

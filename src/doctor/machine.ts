@@ -204,7 +204,7 @@ async function checkOverlay(files: Hardware["files"]): Promise<readonly Finding[
  */
 export async function checkI2c(files: Hardware["files"]): Promise<readonly Finding[]> {
   const reason = await whyI2cIsOff(files);
-  return reason === undefined ? [] : [{ check: "i2c", state: "warn", message: englishOf(reason) }];
+  return reason === undefined ? [] : [warning("i2c", englishOf(reason))];
 }
 
 const INTERFACES = "/sys/class/net";
@@ -252,7 +252,7 @@ export async function checkBluetooth(
   run: RunProgram,
 ): Promise<readonly Finding[]> {
   const problem = await radio.examine();
-  if (problem !== undefined) return [{ check: "bluetooth", state: "warn", message: problem }];
+  if (problem !== undefined) return [warning("bluetooth", problem)];
 
   // On 2.4 GHz Wi-Fi, `iw` prints a line such as "channel 6 (2437 MHz)".
   if (!/channel \d+ \(24\d\d MHz/.test(await run("iw", "dev"))) {

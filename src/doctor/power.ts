@@ -62,10 +62,6 @@ export class SupplyWatch implements Service {
     private readonly onChange: () => void,
   ) {}
 
-  start(): void {
-    this.isStopped = false;
-  }
-
   stop(): void {
     this.isStopped = true;
     this.cancel?.();

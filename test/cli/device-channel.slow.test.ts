@@ -13,6 +13,7 @@ test("choosing another channel changes the room's reading, and drops the old cha
   const cli = {
     api: {
       get: (path: string) => lab.call(`GET ${path}`),
+      list: (path: string) => lab.call(`GET ${path}`),
       send: (method: string, path: string, body: object) => lab.call(`${method} ${path}`, body),
     },
     report: (_: unknown, text: string) => printed.push(text),

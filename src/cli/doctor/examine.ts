@@ -65,11 +65,8 @@ export async function examine(
     try {
       findings.push(...(await withDeadline(systemTimers, CHECK_MS_MAX, check(), timeoutMessage)));
     } catch (error) {
-      findings.push({
-        check: name,
-        state: "fail",
-        message: `This check couldn't be completed. ${asSentence(messageOf(error))}`,
-      });
+      const reason = asSentence(messageOf(error));
+      findings.push(failure(name, `This check couldn't be completed. ${reason}`));
     }
   }
   return findings;

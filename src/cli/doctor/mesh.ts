@@ -1,6 +1,5 @@
 // The `doctor` command's checks of the whole office, which use the API of a running Pi.
 
-import * as v from "valibot";
 import { EXIT } from "#base/exit";
 import { isOfType } from "#base/problems/fault";
 import { rulesOf } from "#base/problems/problem-types";
@@ -10,7 +9,6 @@ import { alertSchema } from "#office/alerts/schemas";
 import { nodeSchema } from "#office/nodes/schemas";
 import { readingSchema, roomSchema } from "#office/rooms/schemas";
 import { sensorName } from "#office/rooms/shared/sensor-name";
-import { selfSchema } from "#office/status/schemas";
 import { ApiError, emptyIfFailed, type NodeClient } from "../client.ts";
 import { kindText, quantity, roomTitle } from "../format.ts";
 import { hiddenProblemsNote, problemLine } from "../problem-line.ts";
@@ -25,7 +23,7 @@ export async function checkMesh(client: NodeClient): Promise<readonly Finding[]>
 /** Turns a lack of permission into a warning, so that the office doesn't seem free of problems. */
 function warnIfForbidden(error: unknown): readonly Finding[] {
   if (!(error instanceof ApiError) || error.code !== EXIT.notAllowed) throw error;
-  return [{ check: "office", state: "warn", message: error.message }];
+  return [warning("office", error.message)];
 }
 
 /**
@@ -33,9 +31,9 @@ function warnIfForbidden(error: unknown): readonly Finding[] {
  * Pi from working, or puts passwords at risk.
  */
 async function checkProblems(client: NodeClient): Promise<readonly Finding[]> {
-  const self = await client.get("/v1/nodes/self/status", selfSchema);
-  const nodes = await client.get("/v1/nodes", v.array(nodeSchema));
-  const problems = await client.get("/v1/alerts", v.array(alertSchema));
+  const self = await client.self();
+  const nodes = await client.list("/v1/nodes", nodeSchema);
+  const problems = await client.list("/v1/alerts", alertSchema);
   const titleOf = await roomNames({ api: client });
 
   const findings = problems.flatMap((problem): readonly Finding[] => {
@@ -62,9 +60,9 @@ async function checkProblems(client: NodeClient): Promise<readonly Finding[]> {
 
 /** Finds sensors of one room that differ so much that one of them must be wrong. */
 async function checkRooms(client: NodeClient): Promise<readonly Finding[]> {
-  const { temperature_unit: degrees } = await client.get("/v1/nodes/self/status", selfSchema);
-  const allReadings = await client.get("/v1/readings", v.array(readingSchema));
-  const rooms = await client.get("/v1/rooms", v.array(roomSchema));
+  const { temperature_unit: degrees } = await client.self();
+  const allReadings = await client.list("/v1/readings", readingSchema);
+  const rooms = await client.list("/v1/rooms", roomSchema);
 
   return rooms.flatMap(({ room, name, label = name, readings }) =>
     // Skip temperatures, because there is already an alert for thermometers that disagree.

@@ -1,6 +1,5 @@
 // The commands that manage administrators, their passwords and their sessions.
 
-import * as v from "valibot";
 import { administratorSchema, sessionSchema } from "#office/access/schemas";
 import { PASSWORD_LENGTH_MIN } from "#office/access/shared/passwords";
 import type { Cli } from "../../cli.ts";
@@ -82,7 +81,7 @@ export const commands = {
 
 const PATH = "/v1/administrators";
 
-const fetchAdministrators = (cli: Cli) => cli.api.get(PATH, v.array(administratorSchema));
+const fetchAdministrators = (cli: Cli) => cli.api.list(PATH, administratorSchema);
 
 async function find(cli: Cli, wanted: string) {
   return findByNameOrId(await fetchAdministrators(cli), wanted, "administrator");
@@ -107,7 +106,7 @@ async function listFullAccess(cli: Cli): Promise<void> {
 }
 
 async function signOut(cli: Cli, wanted: string): Promise<void> {
-  const sessions = await cli.api.get("/v1/sessions", v.array(sessionSchema));
+  const sessions = await cli.api.list("/v1/sessions", sessionSchema);
   const choices = sessions.map(({ id, administrator }) => ({ id, name: administrator.name }));
   const { id, name } = findByNameOrId(choices, wanted, "session");
 

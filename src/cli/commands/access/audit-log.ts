@@ -1,6 +1,5 @@
 // The command that prints the audit log as sentences.
 
-import * as v from "valibot";
 import { unitOf } from "#base/readings/kind";
 import { isMapping } from "#base/settings/values";
 import { type AuditEventDocument, auditEventSchema } from "#office/access/schemas";
@@ -8,7 +7,7 @@ import { changeSentences } from "#office/access/shared/sentence";
 import { describeRule } from "#office/settings/shared/rule-sentence";
 import { kindOfSetting, SettingNames } from "#office/settings/shared/setting-names";
 import type { Cli } from "../../cli.ts";
-import { addPeriod, applyFilters, explainEmpty, type Filters } from "../../filters.ts";
+import { addPeriod, explainEmpty, type Filters, fetchFiltered } from "../../filters.ts";
 import { localTime, quantity, terminalFormats } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
 import { roomNames } from "../../room-names.ts";
@@ -22,8 +21,7 @@ export const commands = {
 
 /** Prints the newest event last, so that it stays visible in the terminal. */
 async function auditLog(cli: Cli, filters: Filters): Promise<void> {
-  const path = await applyFilters(cli, "/v1/audit-log", filters);
-  const events = await cli.api.get(path, v.array(auditEventSchema));
+  const events = await fetchFiltered(cli, "/v1/audit-log", auditEventSchema, filters);
   if (cli.json) return cli.printJson(events);
 
   const zone = await cli.zone();

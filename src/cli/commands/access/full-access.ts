@@ -7,7 +7,6 @@
 // - "needs-review": it keeps working, although it came from that administrator or Pi.
 // - "stays": it isn't affected.
 
-import * as v from "valibot";
 import { ExitError } from "#base/exit";
 import { type FullAccessDocument, fullAccessSchema } from "#trust/members/schemas";
 import type { Cli } from "../../cli.ts";
@@ -28,7 +27,7 @@ const KINDS: Record<Item["kind"], { readonly label: string; readonly command: st
 
 export function fetchFullAccess(cli: Cli, removal: Removal = {}) {
   const query = new URLSearchParams(removal);
-  return cli.api.get(`/v1/full-access?${query}`, v.array(fullAccessSchema));
+  return cli.api.list(`/v1/full-access?${query}`, fullAccessSchema);
 }
 
 /**

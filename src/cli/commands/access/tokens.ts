@@ -1,10 +1,8 @@
 // The commands that list, create and revoke API tokens.
 
 import { Option } from "commander";
-import * as v from "valibot";
 import { ROLES, type Role } from "#feature/caller";
 import { newTokenSchema, type TokenDocument, tokenSchema } from "#office/access/schemas";
-import { selfSchema } from "#office/status/schemas";
 import { lastingUrl } from "#office/status/shared/lasting-url";
 import type { Cli } from "../../cli.ts";
 import { describeCreator, localTime, type Zone } from "../../format.ts";
@@ -45,7 +43,7 @@ export const commands = {
   },
 } satisfies CommandFile;
 
-const fetchTokens = (cli: Cli) => cli.api.get("/v1/tokens", v.array(tokenSchema));
+const fetchTokens = (cli: Cli) => cli.api.list("/v1/tokens", tokenSchema);
 
 async function list(cli: Cli): Promise<void> {
   const tokens = await fetchTokens(cli);
@@ -89,7 +87,7 @@ async function create(cli: Cli, name: string, options: CreateOptions): Promise<v
 
   // Fetch this before creating the token. If a request failed afterwards, the only copy of the
   // secret would be lost.
-  const pi = await cli.api.get("/v1/nodes/self/status", selfSchema);
+  const pi = await cli.api.self();
   const room = options.room && (await resolveTypedRoom(cli, options.room));
   const body = { name, role, room, floor, building, expires_at };
   const created = await cli.api.post("/v1/tokens", body, newTokenSchema);

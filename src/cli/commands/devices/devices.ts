@@ -10,7 +10,6 @@ import { parseText } from "#config/yaml-text";
 import { deviceSchema } from "#firmware-bridge/catalogue";
 import { deviceDetailsSchema } from "#office/devices/schemas";
 import { describePi } from "#office/nodes/shared/pi-name";
-import { selfSchema } from "#office/status/schemas";
 import type { Cli } from "../../cli.ts";
 import { addPeriod, addPlaceFilters, type Filters, fromOption } from "../../filters.ts";
 import { apiAction, apiCommand, type CommandFile, forOption } from "../../options.ts";
@@ -171,7 +170,7 @@ async function adopt(cli: Cli, wanted: string, pairs: string[], edits: Edits): P
 
 async function add(cli: Cli, platform: string, pairs: string[], edits: Edits): Promise<void> {
   const { name = platform } = edits;
-  const { id: node } = await cli.api.get("/v1/nodes/self/status", selfSchema);
+  const { id: node } = await cli.api.self();
   await save(cli, { settings: { platform, name, node } }, pairs, edits);
 }
 

@@ -1,19 +1,17 @@
 // The subcommands that exclude a period of wrong readings from charts, reports and exports, and
 // that list and undo such exclusions.
 
-import * as v from "valibot";
 import { zonedText } from "#base/time/zoned-text";
 import { type ExclusionDocument, exclusionSchema } from "#office/history/schemas";
 import type { Cli } from "../../cli.ts";
-import { applyFilters, explainEmpty, type Filters } from "../../filters.ts";
+import { explainEmpty, type Filters, fetchFiltered } from "../../filters.ts";
 import { kindText } from "../../format.ts";
 import { deviceNames } from "./lookup.ts";
 
 const PATH = "/v1/exclusions";
 
 export async function listExclusions(cli: Cli, filters: Filters): Promise<void> {
-  const path = await applyFilters(cli, PATH, filters);
-  const exclusions = await cli.api.get(path, v.array(exclusionSchema));
+  const exclusions = await fetchFiltered(cli, PATH, exclusionSchema, filters);
   const nameOf = await deviceNames(cli);
   const table = cli.table(exclusions, [
     { title: "DEVICE", cell: ({ device }) => nameOf(device) },
@@ -48,7 +46,7 @@ export async function exclude(
 
 export async function restore(cli: Cli, id: string): Promise<void> {
   const path = `${PATH}/${encodeURIComponent(id)}`;
-  const exclusions = await cli.api.get(PATH, v.array(exclusionSchema));
+  const exclusions = await cli.api.list(PATH, exclusionSchema);
   const exclusion = exclusions.find((candidate) => candidate.id === id);
 
   // Send the request even if the ID is unknown, because the Pi's error message explains that.

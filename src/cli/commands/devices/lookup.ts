@@ -1,6 +1,5 @@
 // Finds the device, Pi or other item that the user has referred to by its name or its ID.
 
-import * as v from "valibot";
 import { EXIT, ExitError } from "#base/exit";
 import { nearest, unknownName } from "#base/text/nearest";
 import { isCalled } from "#base/text/readable-id";
@@ -15,8 +14,8 @@ interface Named {
   readonly name: string;
 }
 
-export const fetchPis = (cli: Cli) => cli.api.get("/v1/nodes", v.array(nodeSchema));
-export const fetchDevices = (cli: Cli) => cli.api.get("/v1/devices", v.array(deviceSchema));
+export const fetchPis = (cli: Cli) => cli.api.list("/v1/nodes", nodeSchema);
+export const fetchDevices = (cli: Cli) => cli.api.list("/v1/devices", deviceSchema);
 export const fetchDeviceSettings = (cli: Cli) =>
   cli.api.get("/v1/device-settings", allDeviceSettingsSchema);
 
@@ -77,6 +76,6 @@ export async function deviceNames(cli: Cli): Promise<(id: string) => string> {
 
 /** Returns the keys of all rooms, including those that have a device but no readings yet. */
 export async function roomsInUse(cli: Cli): Promise<ReadonlySet<string>> {
-  const rooms = await cli.api.get("/v1/rooms", v.array(roomSchema));
+  const rooms = await cli.api.list("/v1/rooms", roomSchema);
   return new Set([...rooms, ...(await fetchDevices(cli))].map(({ room }) => room));
 }

@@ -5,7 +5,6 @@
 // kind `temperature`.
 
 import { setTimeout as sleep } from "node:timers/promises";
-import * as v from "valibot";
 import { stringify } from "yaml";
 import { EXIT, ExitError } from "#base/exit";
 import { type Degrees, differenceIn, toCelsius } from "#base/language/degrees";
@@ -23,7 +22,7 @@ import { signalQuality } from "#office/devices/shared/signal";
 import { describePi } from "#office/nodes/shared/pi-name";
 import { type ReadingDocument, readingSchema } from "#office/rooms/schemas";
 import type { Cli } from "../../cli.ts";
-import { applyFilters, explainEmpty, type Filters } from "../../filters.ts";
+import { explainEmpty, type Filters, fetchFiltered } from "../../filters.ts";
 import { duration, formatReading, kindText, quantity } from "../../format.ts";
 import { roomNames } from "../../room-names.ts";
 import { stateText } from "../office/actuators.ts";
@@ -44,22 +43,21 @@ const SIGNAL_COLUMN = {
   dropRank: 3,
 };
 
-const fetchReadings = (cli: Cli) => cli.api.get("/v1/readings", v.array(readingSchema));
+const fetchReadings = (cli: Cli) => cli.api.list("/v1/readings", readingSchema);
 
 /** Makes the Pis look for new devices, waits `waitS` seconds, and returns all that were found. */
 export async function scanForDevices(cli: Cli, waitS = 0) {
   await cli.api.send("POST", "/v1/discovered-devices/scan");
   await sleep(waitS * SECOND_MS);
-  return cli.api.get("/v1/discovered-devices", v.array(discoveredDeviceSchema));
+  return cli.api.list("/v1/discovered-devices", discoveredDeviceSchema);
 }
 
 /** Prints all devices with their readings, or only the `wanted` device with its settings. */
 export async function show(cli: Cli, wanted: string | undefined, filters: Filters): Promise<void> {
-  const path = await applyFilters(cli, "/v1/devices", filters);
-  const devices = await cli.api.get(path, v.array(deviceSchema));
+  const devices = await fetchFiltered(cli, "/v1/devices", deviceSchema, filters);
   const pis = await fetchPis(cli);
   const readings = await fetchReadings(cli);
-  const actuators = await cli.api.get("/v1/actuators", v.array(actuatorSchema));
+  const actuators = await cli.api.list("/v1/actuators", actuatorSchema);
   const rows = (wanted === undefined ? devices : [findByNameOrId(devices, wanted, "device")]).map(
     (row) => ({
       ...row,

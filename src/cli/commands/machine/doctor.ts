@@ -1,10 +1,9 @@
 // The `doctor` command, which looks for problems and suggests fixes. The checks of the machine and
 // of the mesh are in `cli/doctor`.
 
-import * as v from "valibot";
 import { EXIT, ExitError } from "#base/exit";
 import type { Config } from "#config/config";
-import { type Finding, fine } from "#doctor/finding";
+import { type Finding, failure, fine, warning } from "#doctor/finding";
 import { deviceSchema } from "#office/devices/schemas";
 import { healthSchema } from "#office/status/schemas";
 import type { Cli } from "../../cli.ts";
@@ -62,14 +61,11 @@ async function doctor(cli: Cli, options: DoctorOptions): Promise<number> {
     findings.push(
       fine("config", path ?? "There is no configuration file, so this Pi uses the defaults."),
     );
-    findings.push(
-      ...warnings.map((message): Finding => ({ check: "config", state: "warn", message })),
-    );
+    findings.push(...warnings.map((message) => warning("config", message)));
     // Check the machine itself. Suggested commands repeat the user's `--config` and `--data`.
     findings.push(...(await examine(config, node, sameNodeOptions(options))));
   } else {
-    for (const message of loadedConfig.error)
-      findings.push({ check: "config", state: "fail", message });
+    for (const message of loadedConfig.error) findings.push(failure("config", message));
   }
   findings.push(...node.findings);
 
@@ -101,7 +97,7 @@ async function checkNode(
 
   try {
     const findings = await askNode(client);
-    const devices = await client.get("/v1/devices", v.array(deviceSchema)).catch(() => []);
+    const devices = await client.list("/v1/devices", deviceSchema).catch(() => []);
     return { state: "runs", findings, platforms: devices.map(({ platform }) => platform) };
   } catch (error) {
     if (!(error instanceof ExitError)) throw error;
@@ -109,7 +105,7 @@ async function checkNode(
     // join an office, and with 401 or 403 if it needs a token.
     const isRunning = error instanceof ApiError && [401, 403, 503].includes(error.status);
     const state = isRunning ? "runs" : "does not run";
-    return { state, findings: [{ check: "pi", state: "warn", message: error.message }] };
+    return { state, findings: [warning("pi", error.message)] };
   }
 }
 

@@ -2,12 +2,10 @@
 // subcommands for updates are in `updates.ts`.
 
 import { existsSync } from "node:fs";
-import * as v from "valibot";
 import { EXIT, ExitError } from "#base/exit";
 import { type NodeId, shortId } from "#base/id";
 import { nodeSchema } from "#office/nodes/schemas";
 import { distinctName } from "#office/nodes/shared/distinct-name";
-import { selfSchema } from "#office/status/schemas";
 import {
   installerSchema,
   joinCodeSchema,
@@ -16,7 +14,7 @@ import {
 } from "#trust/members/schemas";
 import { packageLine, releaseLine } from "#trust/members/shared/install-line";
 import type { Cli } from "../../cli.ts";
-import { addPlaceFilters, applyFilters, explainEmpty, type Filters } from "../../filters.ts";
+import { addPlaceFilters, explainEmpty, type Filters, fetchFiltered } from "../../filters.ts";
 import { describeCreator, localTime } from "../../format.ts";
 import {
   apiAction,
@@ -84,7 +82,7 @@ export const commands = {
   },
 } satisfies CommandFile;
 
-const fetchJoinCodes = (cli: Cli) => cli.api.get("/v1/join-codes", v.array(joinCodeSchema));
+const fetchJoinCodes = (cli: Cli) => cli.api.list("/v1/join-codes", joinCodeSchema);
 
 interface Member {
   readonly id: string;
@@ -96,8 +94,7 @@ interface Member {
 
 /** Returns all Pis that have joined the office, including those that have never started. */
 async function fetchMembers(cli: Cli, filters: Filters = {}): Promise<Member[]> {
-  const path = await applyFilters(cli, "/v1/nodes?all=yes", filters);
-  const nodes = await cli.api.get(path, v.array(nodeSchema));
+  const nodes = await fetchFiltered(cli, "/v1/nodes?all=yes", nodeSchema, filters);
   return nodes.map(({ id, name, room, state, never_started }) =>
     never_started ? { id, name: null, room: null, state: "never seen" } : { id, name, room, state },
   );
@@ -202,7 +199,7 @@ async function remove(
     throw new ExitError(EXIT.usage, "Use either the name of a Pi or --self, not both.");
   }
 
-  const wanted = given ?? (await cli.api.get("/v1/nodes/self/status", selfSchema)).id;
+  const wanted = given ?? (await cli.api.self()).id;
   const pi = findPi(await fetchMembers(cli), wanted);
   await removePi(cli, pi, options);
 }
@@ -224,7 +221,7 @@ async function replace(
   options: RemoveOptions,
 ): Promise<void> {
   const members = await fetchMembers(cli);
-  const wanted = newName ?? (await cli.api.get("/v1/nodes/self/status", selfSchema)).id;
+  const wanted = newName ?? (await cli.api.self()).id;
   const successor = findPi(members, wanted);
   const others = members.filter((member) => member !== successor);
   const old = findPi(others, oldName);

@@ -1,7 +1,6 @@
 // The commands that list and switch actuators, and that explain why they are on or off.
 
 import { Argument } from "commander";
-import * as v from "valibot";
 import { EXIT, ExitError } from "#base/exit";
 import type { Degrees } from "#base/language/degrees";
 import { textsIn } from "#base/language/translate";
@@ -13,13 +12,12 @@ import {
   switchEventSchema,
 } from "#office/control/schemas";
 import { actuatorPath } from "#office/control/shared/actuator-path";
-import { roomSchema } from "#office/rooms/schemas";
 import { besidesOverride } from "#office/thermostats/shared/next-change";
 import type { Cli } from "../../cli.ts";
 import { addPlaceFilters, applyFilters, explainEmpty, type Filters } from "../../filters.ts";
 import { forShell, localTime, nextChangeLine, quantity, whyText, type Zone } from "../../format.ts";
 import { apiAction, apiCommand, type CommandFile } from "../../options.ts";
-import { resolveTypedRoom, roomNames } from "../../room-names.ts";
+import { fetchRoom, resolveTypedRoom, roomNames } from "../../room-names.ts";
 import type { Cell } from "../../table.ts";
 import { fetchThermostats, thermostatText } from "./thermostats.ts";
 
@@ -80,7 +78,7 @@ async function listActuators(cli: Cli, filters: Filters): Promise<void> {
   const path = await applyFilters(cli, "/v1/actuators", filters);
   if (cli.json) return cli.printJson(await cli.api.raw(path));
 
-  const documents = await cli.api.get(path, v.array(actuatorSchema));
+  const documents = await cli.api.list(path, actuatorSchema);
   if (documents.length === 0) return cli.stdout(explainEmpty(filters, NO_ACTUATORS));
 
   const degrees = await cli.degrees();
@@ -134,22 +132,21 @@ function confirm(cli: Cli, room: string, actuator: string): Promise<void> {
  * Explains a room's thermostat and actuators, or a single actuator, with their recent switching.
  */
 async function showActuators(cli: Cli, text: string, actuator: string | undefined) {
-  const typed = await resolveTypedRoom(cli, text);
-  const { room } = await cli.api.get(`/v1/rooms/${encodeURIComponent(typed)}`, roomSchema);
+  const { room } = await fetchRoom(cli, await resolveTypedRoom(cli, text));
   const thermostat = (await fetchThermostats(cli)).find((candidate) => candidate.room === room);
   const followsThermostat = (device: ActuatorDocument) =>
     thermostat?.actuators.includes(device.actuator) === true;
 
   const found = actuator
     ? [await cli.api.get(actuatorPath(room, actuator), actuatorSchema)]
-    : await cli.api.get("/v1/actuators", v.array(actuatorSchema));
+    : await cli.api.list("/v1/actuators", actuatorSchema);
   // A thermostat can also use a shared device that is in another room.
   const relevant = found.filter((device) => device.room === room || followsThermostat(device));
 
   const actuators = [];
   for (const device of relevant) {
     const path = `${actuatorPath(device.room, device.actuator)}/events`;
-    actuators.push({ ...device, events: await cli.api.get(path, v.array(switchEventSchema)) });
+    actuators.push({ ...device, events: await cli.api.list(path, switchEventSchema) });
   }
 
   const followed = actuators.some(followsThermostat) ? thermostat : undefined;

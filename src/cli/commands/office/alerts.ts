@@ -18,6 +18,7 @@ import {
   applyFilters,
   explainEmpty,
   type Filters,
+  fetchFiltered,
 } from "../../filters.ts";
 import { duration, localTime, section } from "../../format.ts";
 import { apiAction, apiCommand, type CommandFile, wholeNumber } from "../../options.ts";
@@ -74,20 +75,17 @@ export const commands = {
   },
 } satisfies CommandFile;
 
-const fetchAlerts = (cli: Cli) => cli.api.get("/v1/alerts", v.array(alertSchema));
-const fetchHistory = async (cli: Cli, filters: Filters = {}) =>
-  cli.api.get(
-    await applyFilters(cli, "/v1/resolved-alerts", filters),
-    v.array(resolvedAlertSchema),
-  );
-const fetchSilences = (cli: Cli) => cli.api.get("/v1/silences", v.array(silenceSchema));
+const fetchAlerts = (cli: Cli) => cli.api.list("/v1/alerts", alertSchema);
+const fetchHistory = (cli: Cli, filters: Filters = {}) =>
+  fetchFiltered(cli, "/v1/resolved-alerts", resolvedAlertSchema, filters);
+const fetchSilences = (cli: Cli) => cli.api.list("/v1/silences", silenceSchema);
 const silencePath = (id: string) => `/v1/silences/${encodeURIComponent(id)}`;
 
 async function listAlerts(cli: Cli, filters: Filters): Promise<void> {
   const path = await applyFilters(cli, "/v1/alerts", filters);
   if (cli.json) return cli.printJson(await cli.api.raw(path));
 
-  const alerts = await cli.api.get(path, v.array(alertSchema));
+  const alerts = await cli.api.list(path, alertSchema);
   const zone = await cli.zone();
   const entries = await describeAlerts(cli, alerts, (alert) => {
     const since = `since ${localTime(alert.started_at, zone)}`;

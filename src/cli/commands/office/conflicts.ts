@@ -1,7 +1,6 @@
 // The subcommand of `settings` for conflicts. If two people change the same value at the same time
 // on different Pis, only one change wins. The other can be restored or dismissed here.
 
-import * as v from "valibot";
 import type { Degrees } from "#base/language/degrees";
 import { type ConflictDocument, conflictSchema } from "#office/conflicts/schemas";
 import { conflictTitle } from "#office/conflicts/shared/title";
@@ -26,7 +25,7 @@ export const addConflictCommands: DefineCommand = (settings, run) => {
 };
 
 async function list(cli: Cli): Promise<void> {
-  const conflicts = await cli.api.get(PATH, v.array(conflictSchema));
+  const conflicts = await cli.api.list(PATH, conflictSchema);
   const [degrees, pis] = await Promise.all([cli.degrees(), fetchPis(cli)]);
   const zone = await cli.zone();
   const entries = conflicts.map((conflict) => describe(conflict, degrees, zone, pis));

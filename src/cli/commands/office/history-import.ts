@@ -2,7 +2,6 @@
 
 import { basename } from "node:path";
 import { type Command, InvalidArgumentError, Option } from "commander";
-import * as v from "valibot";
 import { EXIT, ExitError } from "#base/exit";
 import { textsIn } from "#base/language/translate";
 import {
@@ -282,7 +281,7 @@ async function listImports(cli: Cli, filters: Filters): Promise<void> {
   if (cli.json) return cli.printJson(await cli.api.raw(path));
 
   const zone = await cli.zone();
-  const imports = await cli.api.get(path, v.array(historyImportSchema));
+  const imports = await cli.api.list(path, historyImportSchema);
   if (imports.length === 0) {
     return cli.stdout(
       explainEmpty(

@@ -65,9 +65,6 @@ async function history(
   second: string | undefined,
   options: HistoryOptions,
 ): Promise<void> {
-  if (options.csv && cli.json)
-    throw new ExitError(EXIT.usage, "Use either --csv or --json, not both.");
-
   // A single argument is the kind of reading, because the room is optional.
   const [room, kind = ""] = second === undefined ? [undefined, first] : [first, second];
   if (room === undefined && (options.device || !isKind(kind))) {
@@ -82,17 +79,16 @@ async function history(
     throw new ExitError(EXIT.usage, `To use --room, --floor or --building, leave out "${room}".`);
   }
 
-  const kindAndStep = buildQuery(kind, options);
+  if (options.step === 0) throw new ExitError(EXIT.usage, "The option --step must be at least 1s.");
+
   const query = new URLSearchParams();
   if (room && options.device) query.set("device", await recordedDeviceId(cli, room));
   else if (room) query.set("room", await resolveTypedRoom(cli, room));
+  query.set("kind", kind);
+  if (options.step !== undefined) query.set("step", String(options.step));
 
   const route = room === undefined ? "/v1/history/rooms" : "/v1/history";
-  const path = await applyFilters(
-    cli,
-    `${route}?${new URLSearchParams([...query, ...kindAndStep])}`,
-    options,
-  );
+  const path = await applyFilters(cli, `${route}?${query}`, options);
   if (options.csv) return cli.printCsv(path);
   if (cli.json) return cli.printJson(await cli.api.raw(path));
   if (room === undefined) return printRooms(await cli.api.get(path, officeHistorySchema), cli);
@@ -122,13 +118,6 @@ async function printRooms(document: OfficeHistoryDocument, cli: Cli): Promise<vo
   }));
   cli.stdout(`All rooms, ${kindText(kind)}, ${span}\n`);
   cli.stdout(cli.table(rows, [{ title: "ROOM", cell: ({ name }) => name }, ...columns]));
-}
-
-function buildQuery(kind: string, { step }: HistoryOptions): URLSearchParams {
-  const query = new URLSearchParams({ kind });
-  if (step === 0) throw new ExitError(EXIT.usage, "The option --step must be at least 1s.");
-  if (step !== undefined) query.set("step", String(step));
-  return query;
 }
 
 function chart(

@@ -2,7 +2,6 @@
 // being scanned.
 
 import { isIP } from "node:net";
-import * as v from "valibot";
 import { EXIT, ExitError } from "#base/exit";
 import { canonicalMac, parseMac } from "#base/mac";
 import {
@@ -56,8 +55,6 @@ export const commands = {
   },
 } satisfies CommandFile;
 
-const hostsSchema = v.array(hostSchema);
-
 async function showHost(cli: Cli, wanted: string): Promise<void> {
   const found = await lookUp(cli, wanted);
   if (found.length === 0) throw await notFound(cli, wanted);
@@ -69,7 +66,7 @@ async function showHost(cli: Cli, wanted: string): Promise<void> {
 async function listHosts(cli: Cli): Promise<void> {
   if (cli.json) return cli.printJson(await cli.api.raw("/v1/network"));
 
-  const hosts = await cli.api.get("/v1/network", hostsSchema);
+  const hosts = await cli.api.list("/v1/network", hostSchema);
   const list =
     hosts.length === 0
       ? "No hosts have been found yet.\n"
@@ -83,7 +80,7 @@ async function subnets(cli: Cli): Promise<void> {
 }
 
 function lookUp(cli: Cli, text: string): Promise<readonly HostDocument[]> {
-  return cli.api.get(`/v1/network?${new URLSearchParams(queryOf(text))}`, hostsSchema);
+  return cli.api.list(`/v1/network?${new URLSearchParams(queryOf(text))}`, hostSchema);
 }
 
 function queryOf(text: string): Record<string, string> {
@@ -94,7 +91,7 @@ function queryOf(text: string): Record<string, string> {
 }
 
 async function notFound(cli: Cli, text: string): Promise<ExitError> {
-  const documents = await cli.api.get("/v1/subnets", v.array(subnetSchema));
+  const documents = await cli.api.list("/v1/subnets", subnetSchema);
   const caveat = documents.some(awaitsScan)
     ? " The scan hasn't finished yet, so the host may still appear."
     : "";
@@ -169,7 +166,7 @@ const NO_SUBNET =
   "office's network, and that neighbours.record and neighbours.read aren't turned off.\n";
 
 async function coverageText(cli: Cli): Promise<string> {
-  const documents = await cli.api.get("/v1/subnets", v.array(subnetSchema));
+  const documents = await cli.api.list("/v1/subnets", subnetSchema);
   if (documents.length === 0) return NO_SUBNET;
 
   const lines = documents.map((subnet) => {

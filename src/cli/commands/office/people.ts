@@ -1,7 +1,6 @@
 // The commands that show who is in, and that register people's phones and laptops.
 
 import { randomInt } from "node:crypto";
-import * as v from "valibot";
 import { EXIT, ExitError } from "#base/exit";
 import { isPrivateMac, parseMac } from "#base/mac";
 import { personKey } from "#office/network/shared/person-name";
@@ -32,7 +31,6 @@ export const commands = {
   },
 } satisfies CommandFile;
 
-const peopleSchema = v.array(personSchema);
 /** The length of a registration's code, with which its owner can add more phones or laptops. */
 const CODE_DIGITS = 8;
 
@@ -43,7 +41,7 @@ async function listPeople(cli: Cli, filters: Filters): Promise<void> {
   const path = await applyFilters(cli, "/v1/people", filters);
   if (cli.json) return cli.printJson(await cli.api.raw(path));
 
-  const people = await cli.api.get(path, peopleSchema);
+  const people = await cli.api.list(path, personSchema);
   if (people.length === 0) {
     return cli.stdout(
       explainEmpty(
@@ -113,7 +111,7 @@ async function add(cli: Cli, name: string, mac: string): Promise<void> {
   await cli.api.send("PUT", `${pathOf(name)}/hosts/${device}?code=${code}`);
 
   // The registration has succeeded, even if the list of people is hidden from this caller.
-  const people = await cli.api.get("/v1/people", peopleSchema).catch(() => []);
+  const people = await cli.api.list("/v1/people", personSchema).catch(() => []);
   const person = ownerOf(people, device) ?? name;
   const note = isPrivateMac(device) ? PRIVATE_ADDRESS_NOTE : "";
   cli.report({ person, mac: device }, `Registered ${device} for ${person}.\n${note}`);
@@ -135,7 +133,7 @@ async function rename(cli: Cli, person: string, name: string): Promise<void> {
 }
 
 async function findPerson(cli: Cli, name: string): Promise<PersonDocument> {
-  const people = await cli.api.get("/v1/people", peopleSchema);
+  const people = await cli.api.list("/v1/people", personSchema);
   const found = people.find((person) => personKey(person.person) === personKey(name));
   if (found !== undefined) return found;
 
@@ -158,7 +156,7 @@ async function removePerson(cli: Cli, name: string): Promise<void> {
 }
 
 async function removeDevice(cli: Cli, mac: string): Promise<void> {
-  const person = ownerOf(await cli.api.get("/v1/people", peopleSchema), mac);
+  const person = ownerOf(await cli.api.list("/v1/people", personSchema), mac);
   if (person === undefined) {
     const message =
       `${mac} isn't registered to anyone. To see who each host belongs to, ` +

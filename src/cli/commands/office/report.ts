@@ -1,6 +1,5 @@
 // The command that prints the report on room usage, air quality and heating for a week or a month.
 
-import { EXIT, ExitError } from "#base/exit";
 import { type ReportDocument, reportSchema } from "#office/report/schemas";
 import { reportSummary } from "#office/report/shared/findings";
 import { limitSentences } from "#office/report/shared/limits";
@@ -43,8 +42,6 @@ const COLUMNS = {
 } as const;
 
 async function report(cli: Cli, period: string, { csv, ...filters }: Filters & { csv?: true }) {
-  if (csv && cli.json) throw new ExitError(EXIT.usage, "Use either --csv or --json, not both.");
-
   const path = await applyFilters(cli, `/v1/report?${new URLSearchParams({ period })}`, filters);
   // Poll until the report is ready. No delay is needed, because the Pi holds each request for a
   // while before it responds with its progress.

@@ -3,7 +3,6 @@
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Command } from "commander";
-import * as v from "valibot";
 import { EXIT, ExitError } from "#base/exit";
 import { canonicalMac } from "#base/mac";
 import { SECOND_MS } from "#base/time/time";
@@ -137,7 +136,7 @@ const STATES = {
 } as const;
 
 async function list(cli: Cli): Promise<void> {
-  const reporters = await cli.api.get("/v1/reporters", v.array(reporterSchema));
+  const reporters = await cli.api.list("/v1/reporters", reporterSchema);
   const zone = await cli.zone();
   const table = cli.table(reporters, [
     { title: "NAME", cell: ({ name }) => name },

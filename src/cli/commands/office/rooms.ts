@@ -1,6 +1,5 @@
 // The command that lists all rooms with their latest readings. Its subcommands are in `room.ts`.
 
-import * as v from "valibot";
 import type { Degrees } from "#base/language/degrees";
 import { KIND_NAMES, KINDS } from "#base/readings/kind";
 import { type RoomDocument, roomSchema } from "#office/rooms/schemas";
@@ -37,7 +36,7 @@ const COLUMNS = KIND_NAMES.filter((kind) => KINDS[kind].comfort || kind === "lea
 async function listRooms(cli: Cli, filters: Filters): Promise<void> {
   const path = await applyFilters(cli, "/v1/rooms", filters);
   if (cli.json) return cli.printJson(await cli.api.raw(path));
-  const documents = await cli.api.get(path, v.array(roomSchema));
+  const documents = await cli.api.list(path, roomSchema);
   if (documents.length === 0) {
     return cli.stdout(
       explainEmpty(

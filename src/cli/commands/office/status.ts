@@ -1,6 +1,5 @@
 // The command that gives an overview of the office: its Pis, its integrations and its problems.
 
-import * as v from "valibot";
 import { shortId } from "#base/id";
 import { type IntegrationDocument, integrationSchema } from "#integrations/schemas";
 import { alertSchema } from "#office/alerts/schemas";
@@ -11,7 +10,7 @@ import {
   nodeSchema,
 } from "#office/nodes/schemas";
 import { isDistinctName } from "#office/nodes/shared/distinct-name";
-import { type SelfDocument, selfSchema } from "#office/status/schemas";
+import type { SelfDocument } from "#office/status/schemas";
 import type { Cli } from "../../cli.ts";
 import { emptyIfFailed } from "../../client.ts";
 import { ago, bytes, quantity, section } from "../../format.ts";
@@ -37,12 +36,12 @@ async function status(cli: Cli, { verbose }: { readonly verbose?: true }): Promi
   }
 
   const [self, mesh, nodes, problems, integrations, members, access] = await Promise.all([
-    cli.api.get("/v1/nodes/self/status", selfSchema),
+    cli.api.self(),
     cli.api.get("/v1/mesh", meshSchema),
-    cli.api.get("/v1/nodes", v.array(nodeSchema)),
-    cli.api.get("/v1/alerts", v.array(alertSchema)),
-    cli.api.get("/v1/integrations", v.array(integrationSchema)).catch(emptyIfFailed),
-    cli.api.get("/v1/nodes?all=yes", v.array(nodeSchema)).catch(emptyIfFailed),
+    cli.api.list("/v1/nodes", nodeSchema),
+    cli.api.list("/v1/alerts", alertSchema),
+    cli.api.list("/v1/integrations", integrationSchema).catch(emptyIfFailed),
+    cli.api.list("/v1/nodes?all=yes", nodeSchema).catch(emptyIfFailed),
     cli.api.access().catch(() => undefined),
   ]);
 

@@ -1,19 +1,18 @@
 // The commands that list, set and remove the rooms' targets, such as a temperature for today.
 
-import * as v from "valibot";
 import { EXIT, ExitError } from "#base/exit";
 import { isRoomKind, ROOM_KINDS } from "#base/readings/kind";
 import { ok } from "#base/result";
 import { asSentence } from "#base/text/as-sentence";
 import { isRoomName, roomKey } from "#base/text/room-name";
-import { roomSchema, roomTargetSchema } from "#office/rooms/schemas";
+import { roomTargetSchema } from "#office/rooms/schemas";
 import { parseTarget } from "#office/rooms/shared/target-value";
 import type { Cli } from "../../cli.ts";
 import { ApiError } from "../../client.ts";
-import { addPlaceFilters, applyFilters, explainEmpty, type Filters } from "../../filters.ts";
+import { addPlaceFilters, explainEmpty, type Filters, fetchFiltered } from "../../filters.ts";
 import { forShell, kindText, quantity, roomTitle } from "../../format.ts";
 import { apiAction, apiCommand, type CommandFile } from "../../options.ts";
-import { displayRoomName, resolveTypedRoom, roomNames } from "../../room-names.ts";
+import { displayRoomName, fetchRoom, resolveTypedRoom, roomNames } from "../../room-names.ts";
 import { fetchThermostats, thermostatText } from "./thermostats.ts";
 
 const KIND_HELP = "the kind of reading, such as temperature (the default), humidity or co2";
@@ -48,8 +47,7 @@ interface TargetOptions {
 }
 
 async function listTargets(cli: Cli, filters: Filters): Promise<void> {
-  const path = await applyFilters(cli, "/v1/targets", filters);
-  const targets = await cli.api.get(path, v.array(roomTargetSchema));
+  const targets = await fetchFiltered(cli, "/v1/targets", roomTargetSchema, filters);
   const [degrees, titleOf] = await Promise.all([cli.degrees(), roomNames(cli)]);
 
   const table = cli.table(targets, [
@@ -109,8 +107,7 @@ export async function setTarget(
   if (!parsed.ok) throw new ExitError(EXIT.failed, parsed.error.detail);
   const { value } = parsed;
 
-  const path = `/v1/rooms/${encodeURIComponent(roomName)}`;
-  const existing = await cli.api.get(path, roomSchema).catch((error: unknown) => {
+  const existing = await fetchRoom(cli, roomName).catch((error: unknown) => {
     if (!(error instanceof ApiError) || error.status !== 404) throw error;
     if (written === undefined) throw error;
     if (allowNewRoom && isRoomName(roomName)) return undefined;

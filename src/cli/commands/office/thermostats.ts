@@ -1,7 +1,6 @@
 // The commands that list and show thermostats, and that change their settings.
 
 import { Argument } from "commander";
-import * as v from "valibot";
 import { EXIT, ExitError } from "#base/exit";
 import { groupBy } from "#base/group-by";
 import { type Degrees, differenceIn, differenceToCelsius } from "#base/language/degrees";
@@ -15,7 +14,7 @@ import {
 } from "#office/thermostats/schemas";
 import { explainThermostat } from "#office/thermostats/shared/states";
 import type { Cli } from "../../cli.ts";
-import { addPlaceFilters, applyFilters, explainEmpty, type Filters } from "../../filters.ts";
+import { addPlaceFilters, explainEmpty, type Filters, fetchFiltered } from "../../filters.ts";
 import {
   forShell,
   nextChangeLine,
@@ -118,15 +117,13 @@ function parseDays(text: string): Partial<WrittenHours> {
   return Object.fromEntries(days.map((day) => [day, hours]));
 }
 
-export const fetchThermostats = (cli: Cli) =>
-  cli.api.get("/v1/thermostats", v.array(thermostatSchema));
+export const fetchThermostats = (cli: Cli) => cli.api.list("/v1/thermostats", thermostatSchema);
 
 const fetchThermostat = (cli: Cli, room: string) =>
   cli.api.get(`/v1/thermostats/${encodeURIComponent(room)}`, thermostatSchema);
 
 async function listThermostats(cli: Cli, filters: Filters): Promise<void> {
-  const path = await applyFilters(cli, "/v1/thermostats", filters);
-  const thermostats = await cli.api.get(path, v.array(thermostatSchema));
+  const thermostats = await fetchFiltered(cli, "/v1/thermostats", thermostatSchema, filters);
   const degrees = await cli.degrees();
   const formatDegrees = (value: number | null) =>
     value === null ? "-" : quantity(value, "degC", degrees);

@@ -22,7 +22,7 @@ import type { Cli } from "../../cli.ts";
 import { unreachable } from "../../client.ts";
 import { formatReading, kindText, localSeconds, roomTitle, type Zone } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
-import { resolveTypedRoom } from "../../room-names.ts";
+import { fetchRoom, resolveTypedRoom } from "../../room-names.ts";
 import { whyUnknown } from "./unknown-reason.ts";
 
 export const commands = {
@@ -59,8 +59,7 @@ async function watch(cli: Cli, options: { readonly room?: string }): Promise<voi
   const degrees = await cli.degrees();
   const zone = await cli.zone();
   const typed = options.room && (await resolveTypedRoom(cli, options.room));
-  const path = `/v1/rooms/${encodeURIComponent(typed ?? "")}`;
-  const onlyRoom = typed && (await cli.api.get(path, roomSchema)).room;
+  const onlyRoom = typed && (await fetchRoom(cli, typed)).room;
   const print = cli.json ? jsonPrinter(cli, onlyRoom) : textPrinter(cli, onlyRoom, degrees, zone);
 
   let pauseMs = RETRY_MS_FIRST;
@@ -111,14 +110,14 @@ async function readLive(cli: Cli, onText: (text: string) => void): Promise<ExitE
       end();
     });
     socket.on("error", (error: NodeJS.ErrnoException) => {
-      failure ??= signal.aborted ? undefined : unreachable(api.base, failureCode(error));
+      failure ??= unreachable(api.base, failureCode(error));
     });
     socket.on("close", () => {
       // Forget which Pi the host name resolved to, so that the next attempt can reach another one.
       api.address.release();
       clearTimeout(silence);
       signal.removeEventListener("abort", end);
-      resolve(failure?.code === EXIT.unreachable && signal.aborted ? undefined : failure);
+      resolve(failure);
     });
   });
 }

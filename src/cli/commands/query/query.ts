@@ -43,9 +43,6 @@ interface QueryOptions extends Selection {
 }
 
 async function query(cli: Cli, given: string | undefined, options: QueryOptions): Promise<void> {
-  if (options.csv && cli.json) {
-    throw new ExitError(EXIT.usage, "Use either --csv or --json, not both.");
-  }
   if ([given, options.tables, options.save].filter((task) => task !== undefined).length > 1) {
     throw new ExitError(EXIT.usage, "Use only one of these: a query, --tables or --save.");
   }
