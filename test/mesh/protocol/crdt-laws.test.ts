@@ -3,7 +3,7 @@ import test from "node:test";
 import fc from "fast-check";
 import { type NodeId, nodeIdOfKey } from "#base/id";
 import type { Stamp } from "#base/time/hlc";
-import { type Lattice } from "#mesh/protocol/crdt/lattice";
+import type { Lattice } from "#mesh/protocol/crdt/lattice";
 import {
   addToCounter,
   counterValue,
