@@ -1,8 +1,9 @@
 // "npm run tool -- test-long": runs every test that takes too long for CI, one step at a time.
 import { randomInt } from "node:crypto";
 import { Command, InvalidArgumentError } from "commander";
-import { listSteps } from "./testing/long-steps.mjs";
-import { forgetResult, logOf, RESULTS_FOLDER, readResult, runStep } from "./testing/run-step.mjs";
+import { readCleanCommit } from "./testing/code-hash.mjs";
+import { listReleaseSteps, listSteps } from "./testing/long-steps.mjs";
+import { forgetResult, logOf, RESULTS_FOLDER, readResults, runStep } from "./testing/run-step.mjs";
 
 const COMMAND = "npm run tool -- test-long";
 /** Some tests count upwards from the seed, and need the result to fit into 31 bits. */
@@ -17,9 +18,12 @@ The name of each step begins with its group:
 
 All steps together take many hours. You can stop them with Ctrl-C, and continue
 with --resume. The output and the result of each step are in ${RESULTS_FOLDER}.
-The exit code is 1 if a step has failed. Skipped steps are only listed.
+A step that has passed has to run again once you change the product's code.
+The exit code is 1 if a step has failed. Skipped steps are only listed, except
+with --release, which needs every step to pass on committed code.
 
 Examples:
+  ${COMMAND} --release
   ${COMMAND} system/week
   ${COMMAND} --except tools/ --resume
   ${COMMAND} seeds/properties --seed 12345`;
@@ -28,7 +32,8 @@ const program = new Command(COMMAND)
   .description("Runs the tests that take too long for CI, and lists their results.")
   .argument("[words...]", "only choose the steps whose names contain one of these words")
   .option("--except <words...>", "leave out the steps whose names contain one of these words")
-  .option("--resume", "only run the steps that haven't passed yet")
+  .option("--release", "run CI and the steps that a release needs")
+  .option("--resume", "only run the steps that haven't passed on this code yet")
   .option("--seed <number>", "repeat the random values of an earlier run", parseSeed)
   .option("--list", "list the steps and their latest results, and run nothing")
   .option("--json", "print the results as JSON")
@@ -61,8 +66,9 @@ function chooseSteps(steps, words, exceptions) {
 
 /** Runs the pending steps first, so that a resumed run continues where it was stopped. */
 async function runUnfinished(steps, options) {
+  const before = readResults(steps);
   const queue = ["pending", "failed", "skipped"].flatMap((outcome) =>
-    steps.filter(({ name }) => readResult(name).outcome === outcome),
+    steps.filter((_, index) => before[index].outcome === outcome),
   );
   console.error(`Running ${queue.length} of ${steps.length} steps with the seed ${options.seed}.`);
 
@@ -70,12 +76,17 @@ async function runUnfinished(steps, options) {
     console.error(`[${index + 1}/${queue.length}] ${step.name} (output in ${logOf(step.name)})`);
 
     // A failed step keeps its seed, because it could pass with another one without being repaired.
-    const previous = readResult(step.name);
+    const previous = before[steps.indexOf(step)];
     const seed = previous.outcome === "failed" ? previous.seed : options.seed;
     await runStep(step, { seed, signal: options.signal });
     if (options.signal.aborted) return;
 
-    const { outcome, took_s } = readResult(step.name);
+    const [{ outcome, took_s }] = readResults([step]);
+    if (outcome === "pending") {
+      // The remaining steps would test a build of the previous code.
+      console.error("The code has changed during this step. Run the same command with --resume.");
+      return;
+    }
     console.error(`    ${outcome} after ${formatDuration(took_s)}`);
   }
 }
@@ -109,8 +120,28 @@ function printResults(results) {
   console.log(`\n${counts.map(([outcome, count]) => `${count} ${outcome}`).join(", ")}`);
 }
 
-const { except = [], resume, list, json, seed = randomInt(SEED_MAX) } = program.parse().opts();
-const steps = chooseSteps(listSteps(), program.args, except);
+/** Says whether the current commit can be released, and returns the exit code. */
+function reportRelease() {
+  const missing = readResults(listReleaseSteps()).filter(({ outcome }) => outcome !== "passed");
+  if (missing.length > 0) {
+    const names = missing.map(({ name }) => name).join(", ");
+    console.error(`You can't release this code yet, because these steps haven't passed: ${names}.`);
+    return EXIT.failed;
+  }
+
+  const commit = readCleanCommit();
+  if (commit === undefined) {
+    console.error("All steps have passed. Commit your changes, and run this again with --resume.");
+    return EXIT.failed;
+  }
+
+  console.error(`Commit ${commit} has passed the release check.`);
+  return EXIT.done;
+}
+
+const options = program.parse().opts();
+const { except = [], release, resume, list, json, seed = randomInt(SEED_MAX) } = options;
+const steps = chooseSteps(release ? listReleaseSteps() : listSteps(), program.args, except);
 
 const interruption = new AbortController();
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"])
@@ -119,7 +150,7 @@ for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"])
 if (!list && !resume) for (const { name } of steps) forgetResult(name);
 if (!list) await runUnfinished(steps, { seed, signal: interruption.signal });
 
-const results = steps.map(({ name }) => readResult(name));
+const results = readResults(steps);
 const counts = countOutcomes(results);
 if (json) console.log(JSON.stringify({ ...counts, steps: results }, undefined, 2));
 else printResults(results);
@@ -127,6 +158,8 @@ else printResults(results);
 if (interruption.signal.aborted) {
   console.error("The run was interrupted. To continue it, run the same command with --resume.");
   process.exitCode = EXIT.interrupted;
-} else if (!list && counts.failed > 0) {
+} else if (release) {
+  process.exitCode = reportRelease();
+} else if (!list && counts.failed + counts.pending > 0) {
   process.exitCode = EXIT.failed;
 }

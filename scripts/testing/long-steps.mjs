@@ -9,6 +9,25 @@ const RUNNER = "scripts/test.mjs";
 const SIMULATIONS = 100;
 const FUZZ_INPUTS = 100_000;
 
+/** CI also checks the manual and the tests themselves, and always uses the same seed. */
+const CI_STEP = {
+  name: "ci",
+  program: "bash",
+  args: [".ci/run"],
+  env: { SEED: undefined },
+  scope: "everything",
+};
+/** The other steps search for new faults, so they only hold up a release if they find one. */
+const RELEASE_STEPS = [
+  "long/locales/complete",
+  "long/system/chaos",
+  "long/system/upgrade",
+  "tools/test-hardware",
+  "tools/test-install",
+  "tools/test-updates",
+  "tools/test-arm64",
+];
+
 /**
  * Lists the steps in the order in which they run. Each has a `name` that begins with its group,
  * `args` for Node.js, and optionally further environment variables in `env`. The programs read
@@ -21,6 +40,11 @@ export function listSteps() {
     .sort();
 
   return [...listSeededSteps(files), ...listFileSteps(files), ...listToolSteps()];
+}
+
+/** Lists the steps that must pass before a release. CI is first, because it installs the tools. */
+export function listReleaseSteps() {
+  return [CI_STEP, ...listSteps().filter(({ name }) => RELEASE_STEPS.includes(name))];
 }
 
 function listSeededSteps(files) {

@@ -14,6 +14,7 @@ import {
 } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { hashCode } from "./code-hash.mjs";
 
 export const RESULTS_FOLDER = "dist/test-long";
 /** How long the processes of a step have to clean up before they are killed. */
@@ -25,13 +26,23 @@ export const logOf = (name) => join(RESULTS_FOLDER, `${name}.log`);
 const resultFileOf = (name) => join(RESULTS_FOLDER, `${name}.json`);
 
 /**
- * Returns a step's `name` and its `outcome`: "passed", "failed", "skipped" or "pending". Unless the
- * step is pending, the result also has its `seed`, `took_s`, the time at which it `ended`, the path
- * of its `log`, and lines with the `details` of what failed or was skipped.
+ * Returns each step's `name` and its `outcome`: "passed", "failed", "skipped" or "pending". Unless
+ * the step is pending, the result also has its `seed`, `took_s`, the time at which it `ended`, the
+ * path of its `log`, its `code_hash`, and lines with the `details` of what failed or was skipped.
+ *
+ * A step that has passed is pending again once the code changes. A failure stays until the step is
+ * repeated, so that its seed isn't lost.
  */
-export function readResult(name) {
-  if (!existsSync(resultFileOf(name))) return { name, outcome: "pending" };
-  return JSON.parse(readFileSync(resultFileOf(name), "utf8"));
+export function readResults(steps) {
+  const hashes = { product: hashCode("product"), everything: hashCode("everything") };
+
+  return steps.map(({ name, scope = "product" }) => {
+    const pending = { name, outcome: "pending" };
+    if (!existsSync(resultFileOf(name))) return pending;
+
+    const result = JSON.parse(readFileSync(resultFileOf(name), "utf8"));
+    return result.code_hash === hashes[scope] || result.outcome === "failed" ? result : pending;
+  });
 }
 
 export function forgetResult(name) {
@@ -39,16 +50,18 @@ export function forgetResult(name) {
 }
 
 /** Runs a step and saves its result. If `signal` aborts, it stops the step and saves no result. */
-export async function runStep({ name, args, env }, { seed, signal }) {
+export async function runStep(step, { seed, signal }) {
+  const { name, program = process.execPath, args, env, scope = "product" } = step;
   const log = logOf(name);
   const problemsFile = resolve(RESULTS_FOLDER, `${name}.problems`);
   mkdirSync(dirname(log), { recursive: true });
   writeFileSync(problemsFile, "");
   forgetResult(name);
 
+  const codeHash = hashCode(scope);
   const startedMs = performance.now();
-  const variables = { ...process.env, ...env, SEED: String(seed), FAILURES_FILE: problemsFile };
-  const code = await runInGroup(args, { env: variables, log, signal });
+  const variables = { ...process.env, SEED: String(seed), FAILURES_FILE: problemsFile, ...env };
+  const code = await runInGroup(program, args, { env: variables, log, signal });
   const problems = readLines(problemsFile).slice(0, DETAIL_LINES_MAX);
   rmSync(problemsFile);
   if (signal.aborted) return;
@@ -57,6 +70,7 @@ export async function runStep({ name, args, env }, { seed, signal }) {
     name,
     ...decideOutcome(code, problems, log),
     seed,
+    code_hash: codeHash,
     took_s: Math.round((performance.now() - startedMs) / 1_000),
     ended: new Date().toISOString(),
     log,
@@ -84,13 +98,13 @@ function readLines(path) {
 }
 
 /**
- * Runs Node.js in its own process group, and returns its exit code. The whole group is stopped
+ * Runs a program in its own process group, and returns its exit code. The whole group is stopped
  * afterwards, so that nodes that a failed test has left behind can't disturb the next step.
  */
-async function runInGroup(args, { env, log, signal }) {
+async function runInGroup(program, args, { env, log, signal }) {
   const output = openSync(log, "w");
   const stdio = ["ignore", output, output];
-  const child = spawn(process.execPath, args, { env, stdio, detached: true });
+  const child = spawn(program, args, { env, stdio, detached: true });
   closeSync(output);
 
   try {

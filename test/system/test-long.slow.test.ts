@@ -25,6 +25,9 @@ function createProject(context: TestContext, bodies: Readonly<Record<string, str
     symlinkSync(inRepository(path), join(project, path));
   }
 
+  execFileSync("git", ["init", "--quiet", project]);
+  writeFileSync(join(project, ".gitignore"), "dist\nruns\npid*\n");
+
   writeFileSync(join(project, "test/helper.ts"), 'export { default as fc } from "fast-check";');
   for (const [name, body] of Object.entries(bodies)) {
     const source = `
@@ -97,6 +100,40 @@ test("each test in the list of tools is a step, unless a long test file runs it"
   const others = help.match(/test-\S+/g)?.filter((tool) => !names.includes(`tools/${tool}`));
   assert.deepEqual(others, ["test-long", "test-layout"]);
   assert.ok(names.includes("long/dashboard/layout/matrix"));
+});
+
+test("a result only counts for the product code that it ran on", async (context) => {
+  const project = createProject(context, { "a.long": 'fs.appendFileSync("runs", "a");' });
+  const resumeAfterWriting = async (file: string, content: string) => {
+    writeFileSync(join(project, file), content);
+    await start(context, project, "long/", "--resume").ended;
+    return readFileSync(join(project, "runs"), "utf8");
+  };
+
+  assert.equal(await resumeAfterWriting("product.ts", "1"), "a");
+  assert.equal(await resumeAfterWriting("README.md", "A new sentence."), "a");
+  assert.equal(await resumeAfterWriting("product.ts", "2"), "aa");
+});
+
+test("a release needs CI on the very same files, and all its other steps", async (context) => {
+  const project = createProject(context, {});
+  mkdirSync(join(project, ".ci"));
+  writeFileSync(join(project, ".ci/run"), 'test -z "$SEED"');
+
+  const onlyCi = await start(context, project, "--release", "ci").ended;
+  assert.deepEqual([onlyCi.code, onlyCi.outcomes], [1, ["passed"]]);
+
+  writeFileSync(join(project, "README.md"), "A new sentence.");
+  const edited = await start(context, project, "--release", "--list", "ci").ended;
+  assert.deepEqual(edited.outcomes, ["pending"]);
+});
+
+test("the release check has the steps that the guide for contributors names", async (context) => {
+  const guide = readFileSync(inRepository("CONTRIBUTING.md"), "utf8");
+  const named = guide.match(/(?<=`)(long|tools)\/[\w/-]+(?=`)/g) ?? [];
+  const { steps } = await start(context, ROOT, "--release", "--list").ended;
+
+  assert.deepEqual(new Set(steps.map(({ name }) => name)), new Set(["ci", ...named]));
 });
 
 test("a word that matches no step is refused", async (context) => {
