@@ -21,7 +21,13 @@ const PLACEHOLDERS = {
 const BLOCKS = {
   install: {
     requiredIn: ["README.md", "docs/getting-started.md"],
-    lines: ({ releases }) => ["```sh", `curl -fsSL ${releases}/install.sh | sudo sh`, "```"],
+    lines: ({ releases }) => [
+      "Log in to the first Pi with SSH, and run this command there:",
+      "",
+      "```sh",
+      `curl -fsSL ${releases}/install.sh | sudo sh`,
+      "```",
+    ],
   },
   contact: {
     requiredIn: ["SECURITY.md"],

@@ -51,7 +51,7 @@ test("set-up-releases fills in the release addresses in a copy of the repository
     const line = "curl -fsSL https://first-owner.github.io/wc/install.sh | sudo sh\n";
     for (const page of INSTALL_PAGES) {
       assert.ok(read(page).includes(line), page);
-      assert.doesNotMatch(read(page), /apt-get install -y git/, page);
+      assert.doesNotMatch(read(page), /git archive/, page);
     }
   });
 

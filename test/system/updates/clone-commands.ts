@@ -3,20 +3,22 @@ import { readmeCommands } from "../../support/readme.ts";
 import { inRepository } from "../../support/repository.ts";
 import { REPOSITORY } from "./internet.ts";
 
+/** Fetches the repository on a fresh Debian. */
+export const CLONE = `sudo apt-get update && sudo apt-get install -y git && git clone ${REPOSITORY}`;
+/** Runs the installer on the computer that has the source code. */
+export const INSTALL = "sudo sh watercooler/deploy/install.sh";
+
 /**
  * Once releases are set up, the README shows the published installer instead, which
  * installer.test.ts covers. The build from a clone must still work then.
  */
 const AFTER_RELEASES = [
-  `sudo apt-get update && sudo apt-get install -y git && git clone ${REPOSITORY} watercooler`,
-  "sudo sh watercooler/deploy/install.sh",
+  "git archive --prefix=watercooler/ HEAD | ssh pi@meeting-room-pi.local tar -x",
+  `ssh -t pi@meeting-room-pi.local ${INSTALL}`,
 ];
 
 const hasReleases = existsSync(inRepository("deploy/watercooler.sources"));
-const shown = hasReleases ? AFTER_RELEASES : readmeCommands("Install it on a Pi");
-const commands = shown.map((command) => command.replace("REPOSITORY", REPOSITORY));
+const commands = hasReleases ? AFTER_RELEASES : readmeCommands("Install it on a Pi");
 
-/** The README's commands before the last one, which fetch the repository. */
-export const CLONE = commands.slice(0, -1).join(" && ");
-/** The README's last command, which runs the installer. */
-export const INSTALL = commands.at(-1);
+/** The README's commands, which a reader runs in the clone on their own computer. */
+export const INSTALL_OVER_SSH = ["cd watercooler", ...commands].join(" && ");

@@ -4,23 +4,45 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { packageLine } from "#trust/members/shared/install-line";
 import { RELEASE_JOBS } from "../../deploy/release-jobs.ts";
-import { CLONE, INSTALL } from "./clone-commands.ts";
-import { FILES } from "./container.ts";
+import { CLONE, INSTALL_OVER_SSH } from "./clone-commands.ts";
+import { type Container, FILES } from "./container.ts";
 import { Administrator, freshPi, paste, selfOf, untilAllRun } from "./installed-office.ts";
 import { Internet } from "./internet.ts";
 
 /** A test that hangs must not use up all the time that CI has. */
 const timeout = 15 * 60_000;
 
+/** Does what Raspberry Pi Imager does: creates the user "pi", and lets the laptop log in. */
+async function enableSsh(pi: Container, laptop: Container): Promise<void> {
+  await laptop.shell(`apt-get install --yes openssh-client
+    echo ${new URL(pi.url).hostname} ${pi.name}.local >>/etc/hosts
+    echo StrictHostKeyChecking accept-new >>/etc/ssh/ssh_config`);
+  const key = await paste(laptop, 'ssh-keygen -q -N "" -f ~/.ssh/id_ed25519 && cat ~/.ssh/*.pub');
+
+  pi.write("/etc/sudoers.d/pi", "pi ALL=(ALL) NOPASSWD: ALL\n");
+  await pi.shell(`apt-get update
+    apt-get install --yes --no-install-recommends openssh-server
+    # The installer has to work on a Pi that has never downloaded the package lists.
+    rm -r /var/lib/apt/lists/*
+    useradd --create-home --shell /bin/bash pi
+    mkdir /home/pi/.ssh
+    echo '${key}' >/home/pi/.ssh/authorized_keys
+    chown -R pi /home/pi/.ssh`);
+}
+
 test("the README's commands install Watercooler on a fresh Debian", { timeout }, async (t) => {
   const internet = await Internet.start(t);
-  const first = await freshPi(t, "lab-pi");
+  const laptop = await freshPi(t, "laptop");
+  await internet.connect(laptop);
+  await paste(laptop, CLONE);
+
+  const first = await freshPi(t, "meeting-room-pi");
   await internet.connect(first);
+  await enableSsh(first, laptop);
   // The containers come with all optional packages, but the installer should have to add one.
   await first.shell("dpkg --purge gpiod");
 
-  await paste(first, CLONE);
-  const screen = await paste(first, INSTALL);
+  const screen = await paste(laptop, INSTALL_OVER_SSH);
 
   await t.test("the installer prints a setup link that opens the dashboard", async () => {
     const [link] = /http:\/\/[\d.:]+\/#setup=\S+/.exec(screen) ?? assert.fail(screen);
@@ -35,18 +57,21 @@ test("the README's commands install Watercooler on a fresh Debian", { timeout },
     assert.match(await (await fetch(`${first.url}/manual/`)).text(), /Getting started/);
   });
 
-  await t.test("the optional packages are installed, and the clone is unchanged", async () => {
+  await t.test("the optional packages are installed, and the sources are unchanged", async () => {
     await first.shell("command -v gpiomon");
-    assert.equal(await paste(first, "git -C watercooler status --short --ignored"), "");
-    assert.equal(await first.shell("dpkg --audit; find /home/olivia ! -user olivia"), "");
+    assert.equal(await first.shell("dpkg --audit; find /home/pi ! -user pi"), "");
+
+    // All copied files have the time of the commit.
+    const sources = "/home/pi/watercooler";
+    assert.equal(await first.shell(`find ${sources} -type f -newer ${sources}/LICENSE`), "");
   });
 
   await t.test("running the installer again neither downloads nor restarts anything", async () => {
     const readPid = () => first.shell("systemctl show --property MainPID watercooler");
     const before = [internet.asked.length, await readPid()];
-    await paste(first, "cd watercooler && git tag mine && mkdir dist node_modules");
+    await first.shell("cd /home/pi/watercooler && mkdir .git dist node_modules");
 
-    assert.match(await paste(first, INSTALL), /Nothing has changed.*#setup=/s);
+    assert.match(await paste(laptop, INSTALL_OVER_SSH), /Nothing has changed.*#setup=/s);
     assert.deepEqual([internet.asked.length, await readPid()], before);
   });
 
