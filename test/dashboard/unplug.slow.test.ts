@@ -87,14 +87,14 @@ test("the demo office keeps working while a visitor simulates failures", {
       await heaterIs("on");
 
       await button(page, "Pull a sensor's wire").click();
-      await caption(page, textPattern("demo", "sensorFailed", { pi: "lab-pi" }));
+      await caption(page, textPattern("demo", "events.sensor-failed", { pi: "lab-pi" }));
       await heaterIs("off");
       await page.getByRole("link", { name: "Open the sensor's page" }).click();
       await page.getByText("i2c-1 0x77 simulated").waitFor();
       await page.goBack();
 
       await button(page, "Reconnect the sensor").click();
-      await caption(page, textPattern("demo", "sensorRecovered", { pi: "lab-pi" }));
+      await caption(page, textPattern("demo", "events.sensor-recovered", { pi: "lab-pi" }));
       await heaterIs("on");
     },
   );
@@ -126,7 +126,7 @@ test("the demo office keeps working while a visitor simulates failures", {
     await button(phone, "Unplug open-space-pi").click();
     await page.locator(".mesh-connections [data-new]").first().waitFor({ state: "attached" });
     for (const openPage of [page, phone]) {
-      await caption(openPage, textPattern("demo", "serving", { pi: "meeting-room-pi" }));
+      await caption(openPage, textPattern("demo", "events.serving", { pi: "meeting-room-pi" }));
       await caption(openPage, textPattern("demo", "agreed", { count: 4 }));
     }
     assert.equal(await page.evaluate("window.sameDocument"), true);
@@ -138,7 +138,7 @@ test("the demo office keeps working while a visitor simulates failures", {
 
   await step(context, "conflicting targets converge after a network partition", async () => {
     await button(page, "Split the network in two").click();
-    await caption(page, textPattern("demo", "halvesAgreed"));
+    await caption(page, textPattern("demo", "events.halves-agreed"));
     await page.getByText("5 Pis, 2 connections, 1 offline").waitFor();
     await waitForText(page.locator('[data-pi="lab-pi"]'), /Working in group 2/);
     await page
@@ -167,7 +167,10 @@ test("the demo office keeps working while a visitor simulates failures", {
 
     await button(page, "Repair the network").click();
     await caption(page, textPattern("demo", "agreed", { count: 4, span: /\d+\.\d\ss/ }));
-    await caption(page, textPattern("demo", "targetWon", { room: "Lab", target: /24\.0.*/ }));
+    await caption(
+      page,
+      textPattern("demo", "events.target-won", { room: "Lab", target: /24\.0.*/ }),
+    );
     for (const { name, api } of nodes.slice(1)) {
       const { value } = await get<RoomTargetDocument>(`${api}/v1/targets/lab/temperature`);
       assert.equal(value, 24, name);
@@ -202,7 +205,7 @@ test("the demo office keeps working while a visitor simulates failures", {
       await button(page, `Unplug ${name}`).click();
       await button(page, `Plug in ${name}`).waitFor();
     }
-    await caption(page, textPattern("demo", "serving", { pi: "reception-pi" }));
+    await caption(page, textPattern("demo", "events.serving", { pi: "reception-pi" }));
     await page.reload();
     await caption(page, textPattern("demo", "alone"));
     assert.ok(await button(page, "Unplug reception-pi").isDisabled());

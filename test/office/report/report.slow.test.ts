@@ -376,7 +376,8 @@ test("a name can't inject a formula into the CSV, or a replacement pattern into 
     "",
   ]);
 
-  const cold = { type: "too-cold", unit: "h", rooms: [{ name: "$&", value: 12.4 }] } as const;
+  const room = { room: "odd", name: "$&", value: 12.4 };
+  const cold = { type: "too-cold", unit: "h", rooms: [room] } as const;
   const report = { office: { data: 1 }, findings: [{ ...cold, other_rooms: 2 }] };
   const t = textsIn("en", "findings");
   const [sentence] = findingSentences(report, new Formats("en"));
