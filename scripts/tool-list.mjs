@@ -29,7 +29,7 @@ export const TOOLS = {
   "measure-growth": ["checks that memory and files stop growing", "test/system/chaos/growth.ts"],
   deb: ["builds the Debian packages in dist/packages", "deploy/deb/build.mjs"],
   "set-up-releases": ["fills in your addresses, and creates your key", "deploy/release/set-up.mjs"],
-  "save-data": ["keeps a data folder of this version for tests", "test/system/released/save.ts"],
+  "save-data": ["keeps this version's data and API for tests", "test/system/released/save.ts"],
   scale: ['measures and draws the page "Does it scale?"', "bench/scale/main.ts"],
   pictures: ["takes the screenshots in docs/images", "test/dashboard/pictures/take.ts"],
 };

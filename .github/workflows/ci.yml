@@ -27,7 +27,7 @@ jobs:
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
-      # .ci/run builds actionlint with it.
+      # .ci/run builds actionlint and oasdiff with it.
       - uses: actions/setup-go@v6
         with:
           go-version: stable

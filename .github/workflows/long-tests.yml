@@ -50,7 +50,7 @@ jobs:
         with:
           persist-credentials: false
           fetch-depth: 0
-      # .ci/run builds actionlint with it.
+      # .ci/run builds actionlint and oasdiff with it.
       - uses: actions/setup-go@v6
         with:
           go-version: stable

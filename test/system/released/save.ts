@@ -1,14 +1,23 @@
 // "npm run tool -- save-data": sets up a small office as a user would, and keeps its data folder
-// under the version in package.json. Every later version must open it.
+// under the version in package.json. Every later version must open it. The OpenAPI document is
+// saved too, because later versions may only add to it.
 import assert from "node:assert/strict";
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { gzipSync } from "node:zlib";
 import { HOUR_MS, MINUTE_MS } from "#base/time/time";
 import type { SegmentDocument } from "#office/history/schemas";
 import type { NodeProcess } from "../../support/node-process.ts";
 import { until } from "../../support/until.ts";
-import { ADMINISTRATOR, HOUR_START_MS, RELEASES, savedPi } from "./saved-pi.ts";
+import {
+  ADMINISTRATOR,
+  BUILT_API,
+  HOUR_START_MS,
+  RELEASED_APIS,
+  RELEASES,
+  savedPi,
+} from "./saved-pi.ts";
 
 const COMMANDS = [
   "tokens add Wall --role view",
@@ -62,7 +71,10 @@ try {
 
   const isData = (path: string) => !path.endsWith(".lock");
   cpSync(data, target, { recursive: true, filter: isData });
-  console.log(`Saved ${target}. Commit it.`);
+
+  const api = join(RELEASED_APIS, `${version}.json.gz`);
+  writeFileSync(api, gzipSync(readFileSync(BUILT_API)));
+  console.log(`Saved ${target} and ${api}. Commit them.`);
 } finally {
   rmSync(folder, { recursive: true, force: true });
 }

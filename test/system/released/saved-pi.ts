@@ -5,6 +5,10 @@ import { RUNTIME_ENV } from "../../support/service-unit.ts";
 
 /** The folder with one data folder for each release. */
 export const RELEASES = inRepository("test/system/released/fixtures");
+/** The folder with the compressed OpenAPI document of each release from 0.7.0 on. */
+export const RELEASED_APIS = inRepository("test/system/released/openapi");
+/** The document that this version serves at /openapi.json. */
+export const BUILT_API = inRepository("dist/app/openapi.json");
 
 export const ADMINISTRATOR = { name: "Ana", password: "walnut lantern orbit" };
 

@@ -1,0 +1,63 @@
+// Checks that the API only grows, by comparing it with the OpenAPI document of each release. Never
+// edit a saved document to make this test pass, because people's scripts rely on it.
+
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import test, { type TestContext } from "node:test";
+import { gunzipSync } from "node:zlib";
+import { folder } from "../../support/cli-harness.ts";
+import { BUILT_API, RELEASED_APIS } from "./saved-pi.ts";
+
+const skip = spawnSync("oasdiff", ["--version"]).error && "oasdiff is not installed: see .ci/run";
+
+/** Where "What is stable" in docs/conventions.md differs from the defaults of oasdiff. */
+const SEVERITIES = [
+  "response-property-enum-value-added info",
+  "response-property-one-of-added info",
+  "response-property-any-of-added info",
+  "response-optional-property-removed err",
+  "response-non-success-status-removed err",
+];
+
+interface Change {
+  readonly id: string;
+  readonly path: string;
+  readonly text: string;
+}
+
+/** Compares two OpenAPI documents, which are given as JSON. */
+function findBreakingChanges(context: TestContext, before: string, after: string): Change[] {
+  const cwd = folder(context);
+  writeFileSync(join(cwd, "before.json"), before);
+  writeFileSync(join(cwd, "after.json"), after);
+  writeFileSync(join(cwd, "levels"), SEVERITIES.join("\n"));
+
+  const args = ["breaking", "before.json", "after.json", "--severity-levels=levels", "-f", "json"];
+  const { status, stdout, stderr } = spawnSync("oasdiff", args, { cwd, encoding: "utf8" });
+  assert.equal(status, 0, stderr);
+  return JSON.parse(stdout);
+}
+
+for (const name of readdirSync(RELEASED_APIS)) {
+  test(`the API has no breaking change since ${name}`, { skip }, (context) => {
+    const released = String(gunzipSync(readFileSync(join(RELEASED_APIS, name))));
+
+    assert.deepEqual(findBreakingChanges(context, released, readFileSync(BUILT_API, "utf8")), []);
+  });
+}
+
+test("removing a route or a field breaks the API, but adding a kind doesn't", { skip }, (t) => {
+  const current = readFileSync(BUILT_API, "utf8");
+  const changed = JSON.parse(current.replaceAll('"radon",', '"radon","smell",'));
+  assert.match(JSON.stringify(changed), /"smell"/);
+  delete changed.paths["/v1/health"];
+  delete changed.components.schemas.Mesh.properties.digest;
+
+  const ids = findBreakingChanges(t, current, JSON.stringify(changed)).map(({ id }) => id);
+  assert.deepEqual(
+    new Set(ids),
+    new Set(["api-path-removed-without-deprecation", "response-required-property-removed"]),
+  );
+});
