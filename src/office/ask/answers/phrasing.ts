@@ -51,8 +51,8 @@ const OMISSIONS: readonly SentenceName[] = [
   "notAllDevices",
   "range",
 ];
-/** The kinds whose name isn't a quantity by itself. We say "the sound level", not "the sound". */
-const LEVELS: readonly Kind[] = ["co2", "pm25", "sound", "light"];
+/** Kinds with these units aren't quantities by name. We say "the sound level", not "the sound". */
+const LEVEL_UNITS: readonly Unit[] = ["ppm", "ug/m3", "Bq/m3", "dB", "lx"];
 
 /** A line of an answer, with the age and sources of its data. */
 export interface AnswerLine
@@ -149,7 +149,8 @@ export class Phrasing {
 
   /** Names a kind as something that can be high or low, such as "temperature" or "CO₂ level". */
   measure(kind: Kind): string {
-    return LEVELS.includes(kind) ? this.text("level", { kind: this.kind(kind) }) : this.kind(kind);
+    const name = this.kind(kind);
+    return LEVEL_UNITS.includes(unitOf(kind)) ? this.text("level", { kind: name }) : name;
   }
 
   /** Formats a value for a sentence that already names its kind: "972 ppm", without "of CO₂". */
