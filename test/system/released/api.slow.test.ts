@@ -27,11 +27,33 @@ interface Change {
   readonly text: string;
 }
 
+/**
+ * oasdiff pairs the alternatives of a schema by their titles. Without one, an alternative that has
+ * only grown would count as removed. We name it after its constant, or else after its position.
+ */
+function nameAlternatives(key: string, value: unknown): unknown {
+  if (!["anyOf", "oneOf"].includes(key) || !Array.isArray(value)) return value;
+
+  return value.map((schema, index) =>
+    schema.$ref ? schema : { title: String(schema.const ?? index), ...schema },
+  );
+}
+
+/** oasdiff only checks schemas that a route uses, so the live socket's messages each get a route. */
+function prepare(json: string): string {
+  const document = JSON.parse(json, nameAlternatives);
+  for (const name of ["LiveSnapshot", "LiveChange"]) {
+    const content = { "application/json": { schema: { $ref: `#/components/schemas/${name}` } } };
+    document.paths[`/${name}`] = { get: { responses: { 200: { description: name, content } } } };
+  }
+  return JSON.stringify(document);
+}
+
 /** Compares two OpenAPI documents, which are given as JSON. */
 function findBreakingChanges(context: TestContext, before: string, after: string): Change[] {
   const cwd = folder(context);
-  writeFileSync(join(cwd, "before.json"), before);
-  writeFileSync(join(cwd, "after.json"), after);
+  writeFileSync(join(cwd, "before.json"), prepare(before));
+  writeFileSync(join(cwd, "after.json"), prepare(after));
   writeFileSync(join(cwd, "levels"), SEVERITIES.join("\n"));
 
   const args = ["breaking", "before.json", "after.json", "--severity-levels=levels", "-f", "json"];
@@ -53,7 +75,7 @@ test("removing a route or a field breaks the API, but adding a kind doesn't", { 
   const changed = JSON.parse(current.replaceAll('"radon",', '"radon","smell",'));
   assert.match(JSON.stringify(changed), /"smell"/);
   delete changed.paths["/v1/health"];
-  delete changed.components.schemas.Mesh.properties.digest;
+  delete changed.components.schemas.LiveSnapshot.properties.rooms;
 
   const ids = findBreakingChanges(t, current, JSON.stringify(changed)).map(({ id }) => id);
   assert.deepEqual(
