@@ -11,7 +11,7 @@ import { useTexts } from "../texts/locale.ts";
 export function ClosedOffice({ user, children }: RenderableProps<{ readonly user: User }>) {
   const t = useTexts("common");
   return (
-    <div class="closed-office">
+    <div class="surface closed-office">
       <h1>
         <Icon name="logo" /> Watercooler
       </h1>

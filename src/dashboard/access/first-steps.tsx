@@ -96,7 +96,7 @@ export function FirstSteps({ office }: { readonly office: LiveOffice }) {
 
   return (
     <section class="panel first-steps" aria-labelledby="steps-title">
-      <div class="steps-heading">
+      <div class="titled-control steps-heading">
         <h2 id="steps-title">{t("firstSteps")}</h2>
         <SmallButton onClick={hide}>{t("hideSteps")}</SmallButton>
       </div>

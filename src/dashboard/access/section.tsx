@@ -16,7 +16,7 @@ export function Section({ id, action, children }: RenderableProps<Props>) {
   const t = useTexts("access");
   return (
     <section class="access-section" aria-labelledby={id}>
-      <div class="access-heading">
+      <div class="control-row access-heading">
         <div>
           <h3 id={id}>{t(`titles.${id}`)}</h3>
           <p class="note">{t(`helps.${id}`)}</p>

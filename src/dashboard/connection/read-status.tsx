@@ -43,7 +43,7 @@ export function ReadFailure({ read: { data, failure, reload }, what }: Props) {
   };
 
   return (
-    <div class="read-failure" role="alert">
+    <div class="control-row read-failure" role="alert">
       <Icon name="problem" />
       <span>
         <b>{t(`loadFailures.${what}`)}</b> {errorText(failure, t)} {hasData && t("mayBeOutdated")}

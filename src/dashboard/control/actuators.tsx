@@ -175,7 +175,7 @@ export function CardActuators({ actuators, room }: RoomActuatorsProps) {
   // The label "unconfirmed" is so long that a second actuator doesn't fit.
   const count = actuators.slice(0, ON_CARD_MAX).some(({ state }) => !state) ? 1 : ON_CARD_MAX;
   return (
-    <div class="card-actuators">
+    <div class="control-row card-actuators">
       {actuators.slice(0, count).map((actuator) => (
         <CardActuator
           key={actuator.actuator}
@@ -289,14 +289,14 @@ function RoomActuator({ actuator, all, explanation }: ActuatorProps) {
 
   return (
     <li>
-      <p class="actuator-state">
+      <p class="control-row actuator-state">
         <span class={`actuator ${kind} ${state ?? "unknown"}`}>
           <Icon name={kind} /> {title} <b>{actuatorLabel(actuator, t)}</b>
         </span>
         <span>{explanation}</span>
       </p>
       {may(useUser(), "switch", room) && (
-        <div class="actuator-actions">
+        <div class="control-row actuator-actions">
           <p class="muted">
             <b>{t("override")}</b> {t("overrideHint")}
           </p>

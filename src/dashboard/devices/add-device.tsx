@@ -109,7 +109,7 @@ function Choices({ question, choices }: { question: string; choices: readonly Ch
       <ul class="device-choices">
         {choices.map(({ href, title, help, icon }) => (
           <li key={href}>
-            <a href={href}>
+            <a class="surface" href={href}>
               {icon && <Icon name={icon} />}
               <span>
                 <b>{title}</b> <span class="muted">{help}</span>

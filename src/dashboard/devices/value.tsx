@@ -17,7 +17,7 @@ export function Value({ title, kind, reading, note }: ValueProps) {
   const { format } = useLocale();
   const t = useTexts("common");
   return (
-    <div class={stale ? "stale" : undefined}>
+    <div class={stale ? "surface stale" : "surface"}>
       <dt>{mounted_on ? t(`contacts.${mounted_on}`) : title}</dt>
       <dd>
         <span class="value">{format.value(kind, value)}</span> {format.unit(unit)}

@@ -149,7 +149,7 @@ function DurationInput({ common, title, text, changeText, schema }: InputProps) 
     DURATION.exec(String(schema.default ?? "")) ?? [];
   const [, amount = "", unit = defaultUnit] = DURATION.exec(text) ?? [];
   return (
-    <span class="span">
+    <span class="control-row span">
       <input
         {...common}
         type="number"
@@ -180,7 +180,7 @@ function TimeRangeInput({ common, title, text, changeText }: InputProps) {
     changeText(begin === "" || end === "" ? "" : `${begin}-${end}`);
   };
   return (
-    <span class="span">
+    <span class="control-row span">
       <input
         {...common}
         type="time"
@@ -224,7 +224,7 @@ export function Amount({ common, schema, name, path, around, value, change }: Am
   const shown =
     typed !== "" && toStored(typed) === value ? typed : String(toDisplayed(value) ?? "");
   return (
-    <span class="span">
+    <span class="control-row span">
       <input
         {...common}
         type="number"
@@ -268,7 +268,7 @@ function Secret({ common, title, value, change }: InputProps) {
 
   if (hint !== undefined) {
     return (
-      <span class="span">
+      <span class="control-row span">
         {hint || texts.t("secretSet")}
         {button(texts.t("replaceSecret"), replace)}
         {button(texts.t("remove"), () => change(undefined))}
@@ -279,7 +279,7 @@ function Secret({ common, title, value, change }: InputProps) {
   // Only show the password field on request, because password managers would autofill it.
   if (!isOpen && value === undefined) {
     return (
-      <span class="span">
+      <span class="control-row span">
         {texts.t("notSet")}
         {button(texts.t("setSecret"), replace)}
       </span>

@@ -41,7 +41,7 @@ export function WeekHours({ days, change }: Props) {
 
     return (
       <div class="week-day" key={day}>
-        <label>
+        <label class="control-row">
           <input
             type="checkbox"
             checked={isOpen}
@@ -49,7 +49,7 @@ export function WeekHours({ days, change }: Props) {
           />
           {name}
         </label>
-        <span>
+        <span class="control-row">
           {isOpen ? timeInput(0, texts.t("from")) : texts.t("closed")}
           {isOpen && <span aria-hidden="true">{texts.t("to")}</span>}
           {isOpen && timeInput(1, texts.t("until"))}

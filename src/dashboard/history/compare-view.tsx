@@ -66,7 +66,7 @@ export function CompareView({ office }: { readonly office: LiveOffice }) {
       {isImporting && (
         <ImportDialog rooms={rooms.map(({ name }) => name)} close={() => setImporting(false)} />
       )}
-      <div class="toolbar">
+      <div class="control-row toolbar">
         <Select<RoomKind>
           aria-label={t("measurement")}
           options={kinds.map((option) => [option, t(`${option}.title`, { ns: "kinds" })])}

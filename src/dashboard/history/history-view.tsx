@@ -162,7 +162,7 @@ export function History({ measurements, others }: Props) {
           <SpaceNote />
         </Menu>
       </div>
-      <div class="chart-choices">
+      <div class="control-row chart-choices">
         {room === undefined && measurements.length > 1 && (
           <Segmented
             title={tCommon("measurement")}
@@ -224,7 +224,7 @@ function ChartOptions({ choices, others }: OptionsProps) {
   return (
     <>
       {compared.length < LINES_MAX - 1 && available.length > 0 && (
-        <label class="chart-option">
+        <label class="titled-control chart-option">
           {tCommon("compareWith")}
           <Select
             value=""
@@ -233,7 +233,7 @@ function ChartOptions({ choices, others }: OptionsProps) {
           />
         </label>
       )}
-      <label class="chart-option">
+      <label class="titled-control chart-option">
         {tCommon("interval")}
         <Select
           value={choices.stepS}

@@ -76,7 +76,7 @@ export function PeriodChoice({ period, onChange }: Props) {
   );
 
   return (
-    <div class="period-choice">
+    <div class="control-row period-choice">
       <Segmented
         title={t("period")}
         options={LENGTHS.map((option) => [option, t(`periods.${option}`)])}

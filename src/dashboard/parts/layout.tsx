@@ -34,7 +34,7 @@ export function PageTitle({ title, id, parent, summary, children }: PageTitlePro
         <PageHelpLink />
         {summary && <div class="page-summary">{summary}</div>}
       </div>
-      {children && <div class="page-actions">{children}</div>}
+      {children && <div class="control-row page-actions">{children}</div>}
     </div>
   );
 }
@@ -55,7 +55,7 @@ export function Counts({ counts }: { readonly counts: readonly Count[] }) {
   return (
     <div class="counts" data-count={counts.length}>
       {counts.map(({ title, icon, count, href, isCurrent, tone }) => (
-        <a key={title} class="tile" href={href} aria-current={isCurrent || undefined}>
+        <a key={title} class="surface tile" href={href} aria-current={isCurrent || undefined}>
           <span class="tile-title">
             <Icon name={icon} /> {title}
           </span>{" "}

@@ -75,7 +75,7 @@ export function Menu({ label, button, class: extraClass = "", children }: MenuPr
         {button ?? <Icon name="more" />}
       </button>
       {isOpen && (
-        <div ref={panel} class="menu-panel" onClickCapture={closeForItem}>
+        <div ref={panel} class="surface menu-panel" onClickCapture={closeForItem}>
           {children}
         </div>
       )}

@@ -66,7 +66,7 @@ export function MyPhone({ office, isWanted, close }: Props & { close(): void }) 
   const isRegistered = device?.person !== undefined;
   return (
     <section class="my-phone panel" aria-labelledby="mine-title">
-      <header>
+      <header class="titled-control">
         <h3 id="mine-title">{isRegistered ? t("myPhone") : tCommon("registerPhone")}</h3>
         <button
           type="button"

@@ -53,7 +53,7 @@ function NameRequest({ host }: { host: HostDocument }) {
   if (person === undefined) return null;
 
   return (
-    <li class="panel">
+    <li class="panel actions">
       <p>
         <b>{t("claims", { name: person })}</b>
         <br />

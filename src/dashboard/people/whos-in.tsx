@@ -94,7 +94,7 @@ export function WhosIn({ office }: { office: LiveOffice }) {
     thisDevice !== undefined && !(thisDevice.ok && thisDevice.document.person !== undefined);
 
   return (
-    <section class="whos-in" aria-labelledby="in-title">
+    <section class="surface whos-in" aria-labelledby="in-title">
       <h3 id="in-title">{t("whosIn")}</h3>
       <p class="names">
         {inside.slice(0, NAMES_MAX).map((person) => (

@@ -29,7 +29,7 @@ export function AlertStatus({ alerts }: { readonly alerts: ProblemList }) {
   const thermometer = singleAlert?.figures.kind === "temperature" && findSensor(singleAlert);
 
   return (
-    <div class="alert-status">
+    <div class="control-row alert-status">
       {start && <time dateTime={start}>{t("alerts.since", { time: format.dateTime(start) })}</time>}
       {silencedUntil && (
         <b>

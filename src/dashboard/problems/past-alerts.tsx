@@ -91,7 +91,7 @@ function Summary({ alert }: { readonly alert: ResolvedAlertDocument }) {
       <div>
         {titleOf(alert, locale)}
         <p class="alert-sentence">{withUnbrokenUnits(sentenceOf(alert, locale))}</p>
-        <div class="alert-status">
+        <div class="control-row alert-status">
           <ChartLink alert={alert} />
           {isAdministrator && <SilenceButton alerts={[alert]} />}
         </div>

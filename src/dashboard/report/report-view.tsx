@@ -118,7 +118,7 @@ export function ReportView({ office, period, floor }: Props) {
         title={tReport(`titles.${length}`)}
         summary={summary.filter(Boolean).join(" · ")}
       />
-      <div class="toolbar">
+      <div class="control-row toolbar">
         <Segmented
           title={t("period")}
           options={LENGTHS.map((option) => [option, tReport(`lengths.${option}`)])}
@@ -147,7 +147,7 @@ export function ReportView({ office, period, floor }: Props) {
           />
         )}
         {report?.progress === null && (
-          <div class="toolbar-end">
+          <div class="control-row toolbar-end">
             <CsvButton
               path={`/v1/report?${query}`}
               name={`report-${report.period}`}

@@ -108,8 +108,8 @@ function FloorPlan(props: FloorPlanProps) {
   };
 
   return (
-    <section class="floor-plan">
-      <div class="plan-title">
+    <section class="surface floor-plan">
+      <div class="control-row plan-title">
         <h3>{title || t("floorPlan")}</h3>
         {mode === "edit" && (
           <label class="file-button small">
@@ -282,7 +282,7 @@ function Pin({ room, position, mode, planBox, onMove, onDrop }: PinProps) {
   };
 
   const critical = trouble === "critical" ? " critical" : "";
-  const className = `pin ${trouble === undefined ? stateClass(room) : "trouble"}${critical}`;
+  const className = `surface pin ${trouble === undefined ? stateClass(room) : "trouble"}${critical}`;
   const text = (
     <>
       <span class="name">{roomName(room.room)}</span>

@@ -90,7 +90,7 @@ export const RoomCard = memo(function Card(props: RoomRow) {
   return (
     <li
       ref={element}
-      class={`room${isStale ? " stale" : ""}${look ? " trouble" : ""}${criticalClass}`}
+      class={`surface room${isStale ? " stale" : ""}${look ? " trouble" : ""}${criticalClass}`}
     >
       <div class="card-head">
         <h3>
@@ -141,7 +141,7 @@ export const RoomCard = memo(function Card(props: RoomRow) {
       )}
       {isEmpty && <EmptyRoom room={room.room} />}
       {(actuators.length > 0 || thermostat) && (
-        <div class="card-control">
+        <div class="control-row card-control">
           {actuators.length > 0 && <CardActuators actuators={actuators} room={room} />}
           {actuators.length === 0 && thermostat && !isPaused && (
             <ThermostatBadge thermostat={thermostat} />

@@ -39,7 +39,7 @@ export function RoomValues({ room, chosen, choose }: Props) {
         <button
           key={tile.kind}
           type="button"
-          class="tile"
+          class="surface tile"
           aria-pressed={tile.kind === chosen}
           onClick={() => choose(tile.kind)}
         >

@@ -209,7 +209,7 @@ function CauseLine({ draft }: PartProps) {
   ];
 
   return (
-    <div class="line">
+    <div class="control-row line">
       <Choice
         draft={draft}
         name="kind"
@@ -288,7 +288,7 @@ function SensorLine({ draft }: PartProps) {
   };
 
   return (
-    <div class="line">
+    <div class="control-row line">
       {t("rules.check")}
       <Choice
         draft={draft}
@@ -312,7 +312,7 @@ function SeverityLine({ draft }: PartProps) {
   const { t } = useForm().texts;
   const { severity = "info" } = draft.rule;
   return (
-    <div class="line">
+    <div class="control-row line">
       <Choice
         draft={draft}
         name="severity"
@@ -348,7 +348,7 @@ function ConditionLine({ draft }: PartProps) {
   ];
 
   return (
-    <div class="line">
+    <div class="control-row line">
       <Choice draft={draft} name="while" options={occupancies} />
       {showsRoomChoice && <Choice draft={draft} name="room" options={[["", noRoom], ...places]} />}
       <Choice draft={draft} name="hours" options={hours} />
@@ -376,7 +376,7 @@ function SwitchLine({ draft }: PartProps) {
   ];
 
   return (
-    <div class="line">
+    <div class="control-row line">
       {t("rules.switchOn")} <Choice draft={draft} name="switch" options={options} />
       <Mistake path={`${path}.switch`} />
     </div>
@@ -450,7 +450,7 @@ function Input({ draft, name, lead, ...overrides }: InputProps) {
   const control = isHours ? name : controlFor(field.schema, name, draft.rule[name]);
 
   return (
-    <div class="line">
+    <div class="control-row line">
       <label for={field.path} class={lead ? undefined : "visually-hidden"}>
         {lead || title}
       </label>

@@ -156,7 +156,7 @@ function SearchPanel({ office }: { office: LiveOffice }) {
       onKeyDown={({ key }) => key === "Escape" && close()}
     >
       <button type="button" class="backdrop" tabindex={-1} aria-label={t("done")} onClick={close} />
-      <div class="box">
+      <div class="surface box">
         <div class="entry">
           <input
             ref={input}

@@ -172,7 +172,7 @@ function SaveBar({ page, settings }: PageProps) {
 
   const isEmpty = !hasDraft && message === undefined && problems.length === 0;
   return (
-    <div class={`save${isEmpty ? " empty-save" : ""}`}>
+    <div class={`control-row save${isEmpty ? " empty-save" : ""}`}>
       <div role="status">
         <p>{message?.text ?? (hasDraft ? texts.t("unsaved") : "")}</p>
         {pages.some((other) => other !== page) && (

@@ -106,7 +106,7 @@ export function DataTable<Row>(props: DataTableProps<Row>) {
   const rowsProps = { ...props, rows: rows.slice(0, count) };
   return (
     <div class="data-table">
-      <div class="toolbar">
+      <div class="control-row toolbar">
         {(isLong || typed !== "") && (
           <SearchField label={props.searchLabel} value={typed} onInput={(q) => set({ q })} />
         )}
@@ -124,7 +124,7 @@ export function DataTable<Row>(props: DataTableProps<Row>) {
         {isLong && (isPhone || layout) && columns.length > 0 && (
           <SortChoice columns={columns} sort={sort} defaultSort={defaultSort} choose={setSort} />
         )}
-        {props.tools && <div class="toolbar-end">{props.tools}</div>}
+        {props.tools && <div class="control-row toolbar-end">{props.tools}</div>}
       </div>
       <p class="visually-hidden" role="status">
         {isFiltered && t("table.shown", { shown: wanted.length, all: allRows.length })}
@@ -132,7 +132,7 @@ export function DataTable<Row>(props: DataTableProps<Row>) {
       <div {...handlers}>
         {rows.length > 0 && layout?.(rows)}
         {rows.length > 0 && layout === undefined && (
-          <div class="table-frame">
+          <div class="surface table-frame">
             {isPhone ? (
               <RowsInList {...rowsProps} />
             ) : (

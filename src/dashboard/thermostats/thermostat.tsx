@@ -89,7 +89,7 @@ export function Thermostat({ office, room, thermostat }: Props) {
   const next = besidesOverride(thermostat.next);
   return (
     <section class={`panel thermostat ${mode}`} aria-labelledby="thermostat-title">
-      <div class="thermostat-head">
+      <div class="control-row thermostat-head">
         <h3 id="thermostat-title">{t("title")}</h3>
         {mayConfigure && (
           <Segmented
