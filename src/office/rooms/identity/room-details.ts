@@ -16,9 +16,9 @@ import { nameOfRoomKey, roomKey } from "#base/text/room-name";
 import { SECOND_MS } from "#base/time/time";
 import type { Author } from "#feature/author";
 import type { BareNode, FeatureContext } from "#feature/feature";
-import { compareTexts } from "#mesh/protocol/crdt/lattice";
 import { ONLY } from "#mesh/tables/keys";
 import { deviceTable } from "../../devices/tables.ts";
+import { inOrderOfJoining } from "../../nodes/arrivals.ts";
 import { nodesFeature } from "../../nodes/feature.ts";
 import { nodeRoom } from "../../nodes/node-views.ts";
 import { nodeTable } from "../../nodes/tables.ts";
@@ -76,13 +76,6 @@ export function changesToKeepPisInRooms(changes: readonly Change[], office: Offi
     const isAffected = affected.has(fromFile.room) || affected.has(fromFile.inFile ?? "");
     return isAffected ? confirmedRoomTable.change(pi, fromFile.room) : [];
   });
-}
-
-function inOrderOfJoining({ replica, joinedAs }: Office): readonly NodeId[] {
-  return [...replica.origins()]
-    .map(({ origin }) => ({ origin, rank: joinedAs(origin)?.rank ?? 0 }))
-    .sort((left, right) => left.rank - right.rank || compareTexts(left.origin, right.origin))
-    .map(({ origin }) => origin);
 }
 
 function configuredBy({ replica }: Office, pi: NodeId): readonly ConfiguredRoom[] {
