@@ -1,6 +1,6 @@
 // The interface between commands and the process around them, which tests can replace.
 
-import type { Config } from "#config/config";
+import type { Config, Surroundings } from "#config/config";
 import type { Loaded } from "#config/load";
 import type { BackupDocument, BackupJob } from "#daemon/backup/back-up";
 import type { RestoreDocument, RestoreOver } from "#daemon/backup/restore";
@@ -12,7 +12,7 @@ import type { DemoOptions } from "#demo/demo";
  * Gives commands access to the terminal, the environment and this machine's node. `main.ts` passes
  * it to them. The functions throw an ExitError if they fail.
  */
-export interface CliDeps {
+export interface CliDeps extends Surroundings {
   readonly version: string;
   stdout(text: string): void;
   /** Resolves when all output has been taken by its reader, such as the next command in a pipe. */
@@ -23,9 +23,6 @@ export interface CliDeps {
   readonly isTty: boolean;
   /** The width of the terminal, or 0 if there is none. */
   readonly columns: number;
-  readonly env: Readonly<Record<string, string | undefined>>;
-  readonly hostname: string;
-  readonly homedir: string;
   readonly cwd: string;
   /** Aborted by Ctrl-C. */
   readonly signal: AbortSignal;

@@ -9,6 +9,7 @@ import { kindName } from "#base/readings/kind-name";
 import { nameOfRoomKey } from "#base/text/room-name";
 import { localDate as inZone } from "#base/time/week";
 import { explainInEnglish, type Reason } from "#office/control/shared/actuator-reason";
+import type { RoomDocument } from "#office/rooms/schemas";
 import type { NextChangeDocument } from "#office/thermostats/schemas";
 import { explainNextChange, type NextChangeFormat } from "#office/thermostats/shared/next-change";
 import { officeClock } from "#office/thermostats/shared/states";
@@ -150,12 +151,7 @@ export function roomTitle({ room, name, label = name }: TitledRoom): string {
   return label || nameOfRoomKey(room);
 }
 
-interface TitledRoom {
-  readonly room: string;
-  readonly name: string;
-  /** The name with its place, if another room has the same name. */
-  readonly label?: string;
-}
+type TitledRoom = Pick<RoomDocument, "room" | "name" | "label">;
 
 /** Quotes an argument if necessary, so that the user can paste a suggested command into a shell. */
 export function forShell(text: string): string {

@@ -4,6 +4,7 @@
 import { SeededRandom } from "#base/random";
 import type { ActuatorKind } from "#base/readings/actuator";
 import type { Kind } from "#base/readings/kind";
+import type { Reading } from "#base/readings/reading";
 import { nameOfRoomKey } from "#base/text/room-name";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
 import { SimulatedRoom } from "#firmware-bridge/sensors/simulated-office";
@@ -109,12 +110,8 @@ const WEATHER = { meanHpa: 1_014, swingHpa: 8, periodMs: 5 * DAY_MS };
 
 type DemoKind = RoomPlan["kinds"][number] | "pressure" | "contact";
 
-export interface DemoReading {
-  /** The ID of the device that took the reading. */
-  readonly sensor: string;
-  readonly kind: Kind;
-  readonly value: number;
-}
+/** `sensor` is the ID of the device that took the reading. */
+export type DemoReading = Pick<Reading, "sensor" | "kind" | "value">;
 
 /** A simulated room, whose air responds to the people in it and to its actuators. */
 export class DemoRoom {

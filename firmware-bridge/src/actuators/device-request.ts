@@ -1,7 +1,7 @@
 // HTTP requests to plugs and other small devices on the local network.
 
 import * as v from "valibot";
-import { type HttpReply, reasonOf, request } from "#base/http-request";
+import { type HttpReply, type HttpRequest, reasonOf, request } from "#base/http-request";
 import { diagnose } from "#base/problems/diagnoses";
 import { DiagnosisError } from "#base/problems/diagnosis";
 import { fault } from "#base/problems/fault";
@@ -18,12 +18,8 @@ const TIMEOUT_MS: Millis = 4 * SECOND_MS;
  */
 const JSON_LENGTH_MAX = 16_384;
 
-export interface DeviceRequest {
-  readonly url: string;
-  readonly headers?: Readonly<Record<string, string>>;
-  /** A request with a body is sent with POST, and a request without one with GET. */
-  readonly body?: string;
-}
+/** A request with a body is sent with POST, and a request without one with GET. */
+export type DeviceRequest = Pick<HttpRequest, "url" | "headers" | "body">;
 
 /**
  * Sends a request to a device, and returns the response even if it has an error status. Rejects

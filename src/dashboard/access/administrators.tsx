@@ -17,7 +17,7 @@ import { DataTable } from "../table/data-table.tsx";
 import { useTexts } from "../texts/locale.ts";
 import { ReviewFullAccess } from "./full-access.tsx";
 import { CurrentPassword, NameField, NewPassword, translateError } from "./password-fields.tsx";
-import { RemoveAdministrator } from "./remove-administrator.tsx";
+import { type DialogProps, RemoveAdministrator } from "./remove-administrator.tsx";
 import { useLastColumns } from "./rows.tsx";
 import { Section } from "./section.tsx";
 
@@ -88,12 +88,6 @@ export function Administrators({ ownId }: { readonly ownId: string | null }) {
       {typeof dialog === "object" && <dialog.Component person={dialog.person} close={close} />}
     </Section>
   );
-}
-
-interface DialogProps {
-  readonly person: AdministratorDocument;
-  /** Closes the dialog, and shows the message below the table. */
-  close(message?: string): void;
 }
 
 /** The open dialog, and the administrator that it is about. */

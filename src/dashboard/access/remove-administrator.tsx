@@ -9,13 +9,14 @@ import { Dialog } from "../parts/dialog.tsx";
 import { useTexts } from "../texts/locale.ts";
 import { endTicked, FullAccessList, useFullAccess } from "./full-access.tsx";
 
-interface Props {
+export interface DialogProps {
   readonly person: AdministratorDocument;
+  /** Closes the dialog, and shows the message below the table. */
   close(message?: string): void;
 }
 
 /** Removes the administrator, along with the items that the user has ticked in the list. */
-export function RemoveAdministrator({ person: { id, name }, close }: Props) {
+export function RemoveAdministrator({ person: { id, name }, close }: DialogProps) {
   const tCommon = useTexts("common");
   const t = useTexts("access");
   const list = useFullAccess(`?administrator=${id}`);

@@ -23,7 +23,7 @@ import { Control, type FieldProps } from "./settings-controls.tsx";
 /** A section with at most this many settings shows all of them, even the rarely used ones. */
 const SHORT_SECTION_MAX = 4;
 
-interface FieldsProps {
+export interface FieldsProps {
   readonly schema: FormSchema;
   /** The mapping's path in the settings, such as `rules.hot`. */
   readonly path: string;

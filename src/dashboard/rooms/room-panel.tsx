@@ -3,9 +3,8 @@
 import { Fragment } from "preact";
 import { useState } from "preact/hooks";
 import { isRoomName, PLACE_LENGTH_MAX, ROOM_NAME_LENGTH_MAX } from "#base/text/room-name";
-import type { ComfortSettings } from "#config/shared/comfort-range";
 import type { FeedCheckDocument } from "#office/calendars/schemas";
-import type { RoomDocument } from "#office/rooms/schemas";
+import type { NewRoom, RoomDocument } from "#office/rooms/schemas";
 import { deviceHref, piHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { errorText, type FailedRequest, send } from "../connection/requests.ts";
@@ -38,13 +37,7 @@ interface Props {
  * The fields that the user has edited. Only these are saved, so that someone else's changes to the
  * other fields aren't overwritten.
  */
-interface Edited {
-  readonly name?: string;
-  readonly floor?: string;
-  readonly building?: string;
-  readonly bookable?: boolean;
-  readonly comfort_range?: Partial<ComfortSettings>;
-}
+type Edited = Partial<NewRoom>;
 
 export function RoomPanel({ office, room: existingRoom, close }: Props) {
   // If a new room is saved but its calendar isn't, the panel goes on to edit that room.

@@ -2,20 +2,15 @@
 // range such as "2026-12-24..2026-12-31". Dates without a year repeat every year.
 
 import { useState } from "preact/hooks";
-import { type Values, withValue } from "#base/settings/values";
+import { withValue } from "#base/settings/values";
 import { WEEKDAYS, type WrittenHours } from "#base/time/week";
 import { useForm } from "../forms/form-context.ts";
-import type { FormSchema } from "../forms/form-schema.ts";
-import { Mistake } from "../forms/settings-form.tsx";
+import { type FieldsProps, Mistake } from "../forms/settings-form.tsx";
 import { WeekHours } from "../forms/week-hours.tsx";
 import { SecondaryButton, SmallButton } from "../parts/controls.tsx";
 import { useLocale } from "../texts/locale.ts";
 
-interface Props {
-  readonly schema: FormSchema;
-  readonly values: Values;
-  change(values: Values): void;
-}
+type Props = Pick<FieldsProps, "schema" | "values" | "change">;
 
 export function WeekSettings({ schema, values, change }: Props) {
   const { texts, mistakes } = useForm();

@@ -2,14 +2,12 @@
 // exchange a "hello" message, which proves that they belong to the same mesh. After that, the
 // connection carries frames, which are the encoded messages of the overlay.
 
-import type { Address, NodeId } from "#base/id";
 import { err, type Result } from "#base/result";
 import {
   type ConnectionFailure,
   type ConnectionIdentity,
   type ConnectionStats,
   HELLO_BYTES_MAX,
-  type Initiator,
   type PeerHello,
 } from "./port.ts";
 
@@ -55,11 +53,7 @@ export interface PeerConnectionEvents {
   closed(reason: ConnectionFailure): void;
 }
 
-export interface ConnectionInfo {
-  readonly peer: NodeId;
-  readonly remote: Address;
-  readonly initiator: Initiator;
-}
+export type ConnectionInfo = Pick<ConnectionStats, "peer" | "remote" | "initiator">;
 
 /**
  * One connection to a peer. The handshake has three steps:
