@@ -78,22 +78,26 @@ export function isOfSubject(
   return isChannel && deviceOfSensor(name.sensor) === device;
 }
 
+interface ChartParts {
+  readonly index: SeriesIndex;
+  readonly segments: SegmentStore;
+  readonly clocks: OriginClocks;
+  /** The rules for combining the sensors of a room, the same as for its present value. */
+  readonly rules?: RoomRules;
+  /** Whether the Pi or the device was removed, or the Pi no longer has the device. */
+  isRemoved?(node: NodeId, sensor: string): boolean;
+  /** Yields to the event loop, so that other work isn't blocked. */
+  pause(): Promise<void>;
+  excluded(series: SeriesName): ExcludedSpans;
+  /** Provides the values for the steps in which nothing was measured. */
+  readonly imported?: Pick<Charts, "steps" | "listStored">;
+}
+
 export class Charts {
-  constructor(
-    private readonly index: SeriesIndex,
-    private readonly segments: SegmentStore,
-    private readonly clocks: OriginClocks,
-    /** The rules for combining the sensors of a room, the same as for its present value. */
-    private readonly rules: RoomRules,
-    /** Whether the Pi or the device was removed, or the Pi no longer has the device. */
-    private readonly isRemoved: (node: NodeId, sensor: string) => boolean,
-    /** Yields to the event loop, so that other work isn't blocked. */
-    private readonly pause: () => Promise<void>,
-    /** The periods in which a series has no valid readings, in the time of the chart. */
-    readonly excluded: (series: SeriesName) => ExcludedSpans,
-    /** Provides the values for the steps in which nothing was measured. */
-    private readonly imported?: Pick<Charts, "steps" | "listStored">,
-  ) {}
+  constructor(private readonly parts: ChartParts) {}
+
+  /** Returns the periods in which a series has no valid readings, in the time of the chart. */
+  readonly excluded = (series: SeriesName): ExcludedSpans => this.parts.excluded(series);
 
   /** Returns a point for each step that has a value. */
   async draw(query: HistoryQuery): Promise<readonly ChartPoint[]> {
@@ -116,14 +120,15 @@ export class Charts {
    */
   async steps(query: HistoryQuery, pastRule?: RoomRule): Promise<ChartSteps> {
     const { room, kind, device } = query;
-    const rule = pastRule ?? (room === undefined ? { nodes: [] } : this.rules(room, kind));
+    const { rules, imported } = this.parts;
+    const rule = pastRule ?? (rules && room !== undefined ? rules(room, kind) : { nodes: [] });
 
     const lines = new Map<string, SensorLine>();
     for (const state of this.seriesOf(query)) {
       const { origin, sensor } = state.name;
       if (device === undefined && rule.counts?.(sensor) === false) continue;
 
-      const isRemoved = this.isRemoved(origin, sensor);
+      const isRemoved = this.parts.isRemoved?.(origin, sensor) ?? false;
       // The readings of a requested device, or of a wireless or push sensor (only those have a
       // `homeOf`), form one line whichever Pi has reported them, although removed sources stay
       // separate. Other sensors get a line for each Pi.
@@ -131,7 +136,7 @@ export class Charts {
       const key = `${mergesPis ? isRemoved : origin} ${sensor}`;
       const line = lines.get(key) ?? { node: origin, sensor, isRemoved, runs: [] };
       // A window is the chart's period on the reporting Pi's clock, which is off by `shiftMs`.
-      for (const window of this.clocks.windows(origin, query.fromMs, query.toMs)) {
+      for (const window of this.parts.clocks.windows(origin, query.fromMs, query.toMs)) {
         const { shiftMs } = window;
         const excluded = this.excluded(state.name).map(
           ([fromMs, toMs]): Span => [fromMs - shiftMs, toMs - shiftMs],
@@ -143,28 +148,28 @@ export class Charts {
       }
 
       lines.set(key, line);
-      await this.pause();
+      await this.parts.pause();
     }
 
     const measured = new ChartSteps(query, [...lines.values()], rule);
-    return this.imported ? measured.fillGapsFrom(await this.imported.steps(query, rule)) : measured;
+    return imported ? measured.fillGapsFrom(await imported.steps(query, rule)) : measured;
   }
 
   /** Lists the periods in which a subject has measured or imported readings, sorted by start. */
   listStored(query: HistoryQuery): readonly StoredSpan[] {
     const measured = this.seriesOf(query).flatMap((state) =>
-      this.clocks
+      this.parts.clocks
         .windows(state.name.origin, 0, 0)
         .flatMap(({ shiftMs }) => this.listSegmentSpans(state, shiftMs)),
     );
-    const imported = this.imported?.listStored(query) ?? [];
+    const imported = this.parts.imported?.listStored(query) ?? [];
     return [...measured, ...imported].sort((left, right) => left.fromMs - right.fromMs);
   }
 
   /** Lists the spans of a series' segments on this Pi's clock, widened to full minutes. */
   private listSegmentSpans(state: SeriesState, shiftMs: Millis): readonly StoredSpan[] {
     return TIERS.flatMap((tier) =>
-      this.segments.listStarts(state, tier).map((startMs) => ({
+      this.parts.segments.listStarts(state, tier).map((startMs) => ({
         tier,
         fromMs: startMs + Math.floor(shiftMs / MINUTE_MS) * MINUTE_MS,
         toMs: startMs + Math.ceil(shiftMs / MINUTE_MS) * MINUTE_MS + PLANS[tier].spanMs,
@@ -173,13 +178,13 @@ export class Charts {
   }
 
   seriesOf(subject: Subject): readonly SeriesState[] {
-    return [...this.index.all()].filter(({ name }) => isOfSubject(name, subject));
+    return [...this.parts.index.all()].filter(({ name }) => isOfSubject(name, subject));
   }
 
   /** Returns when a series' device started failing (1) or working again (0), oldest first. */
   private async readFailures({ name }: SeriesState, span: ChartSpan): Promise<readonly Bucket[]> {
     const device = deviceOfSensor(name.sensor);
-    const state = this.index
+    const state = this.parts.index
       .ofOrigin(name.origin)
       .find((series) => series.name.kind === "failure" && series.name.sensor === device);
     if (state === undefined) return [];
@@ -259,7 +264,7 @@ export class Charts {
           }
           missing = subtractSpan(missing, span);
         }
-        await this.pause();
+        await this.parts.pause();
       }
     }
     return runs;
@@ -272,12 +277,12 @@ export class Charts {
     fromMs: Millis,
     toMs: Millis,
   ): readonly PackedSegment[] {
-    const stored = this.segments.packed(state, tier, fromMs, toMs);
+    const stored = this.parts.segments.packed(state, tier, fromMs, toMs);
     if (tier !== "raw") return stored;
 
     const open = [...state.open]
       .filter(([startMs]) => startMs >= fromMs && startMs < toMs)
-      .map(([startMs, span]) => this.segments.hour(state, startMs, span))
+      .map(([startMs, span]) => this.parts.segments.hour(state, startMs, span))
       .flatMap((segment) => (segment === undefined ? [] : packSegment(segment)));
     const opened = new Set(open.map(({ startMs }) => startMs));
     return [...stored.filter(({ startMs }) => !opened.has(startMs)), ...open];

@@ -25,7 +25,6 @@ import { deviceOfSensor } from "../devices/shared/device-id.ts";
 import { readingsIn, type StoredReading } from "../devices/stored-readings.ts";
 import { sampleTable, sharedSamplesTable } from "../devices/tables.ts";
 import { nodeName } from "../nodes/node-views.ts";
-import type { RoomRules } from "../rooms/combining-rules.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import type { HistoryRow } from "./chart-steps.ts";
@@ -73,7 +72,7 @@ export class History implements Service {
   /** The removed nodes that `closeRemoved` has already handled. */
   private readonly closed = new Set<NodeId>();
   /** Resolves when the last chart in the queue has been drawn, or has failed. */
-  private lastChart: Promise<void> = Promise.resolve();
+  private lastChart: Promise<unknown> = Promise.resolve();
   private readonly segmentStore: SegmentStore;
   /** Changes whenever damage to the file has cost stored readings. */
   private knownDamage: string | undefined;
@@ -129,37 +128,23 @@ export class History implements Service {
     this.catchUp = new CatchUp(context, recorder, segmentServer, inventory);
     this.imports = new Imports(context, file, this.catchUp.requests);
 
-    const isRemoved = (node: NodeId, sensor: string) =>
-      replica.isRetired(node) || !mayReport(replica, node, sensor);
-    const rules: RoomRules = (room, kind) => use(roomsFeature).ruleOf(room, kind);
-    const yieldToEventLoop = () => pause(timers, 0);
-    const excluded = (series: SeriesName) => excludedSpans(replica, series);
-    const { index } = recorder;
-    this.charts = new Charts(
-      index,
+    const stored = {
+      index: recorder.index,
       segments,
-      recorder.clocks,
-      rules,
-      isRemoved,
-      yieldToEventLoop,
-      excluded,
-      this.imports.charts,
-    );
+      pause: () => pause(timers, 0),
+      excluded: (series: SeriesName) => excludedSpans(replica, series),
+    };
+    this.charts = new Charts({
+      ...stored,
+      clocks: recorder.clocks,
+      rules: (room, kind) => use(roomsFeature).ruleOf(room, kind),
+      isRemoved: (node, sensor) => replica.isRetired(node) || !mayReport(replica, node, sensor),
+      imported: this.imports.charts,
+    });
 
     // The summaries of days are stored permanently, so they must not depend on the current clock
     // corrections, room rules or removed devices.
-    const noRules = () => ({ nodes: [] });
-    const isNeverRemoved = () => false;
-    const clocks = new OriginClocks();
-    const unadjustedCharts = new Charts(
-      index,
-      segments,
-      clocks,
-      noRules,
-      isNeverRemoved,
-      yieldToEventLoop,
-      excluded,
-    );
+    const unadjustedCharts = new Charts({ ...stored, clocks: new OriginClocks() });
     this.days = new HistoryDays(context, file, recorder, this.catchUp, unadjustedCharts);
   }
 
@@ -243,10 +228,7 @@ export class History implements Service {
     // Draw charts one at a time. A question can request dozens at once, and advancing all of them
     // in each turn of the event loop would delay the control of actuators.
     const points = this.lastChart.then(() => drawChart(this.charts, query));
-    this.lastChart = points.then(
-      () => {},
-      () => {},
-    );
+    this.lastChart = points.catch(() => {});
     return { ...query, points: await points, complete };
   }
 
@@ -277,7 +259,7 @@ export class History implements Service {
     const isComplete = this.isComplete([query.fromMs, query.toMs]);
     for (const room of rooms) {
       await pause(this.context.timers, 0);
-      if (this.isStopped) throw new Refused(503, refusal("pi-stopping"));
+      this.checkRunning();
       const points = await drawChart(this.charts, { ...query, room });
       if (points.length > 0) onRoom(room, points);
     }
@@ -289,15 +271,11 @@ export class History implements Service {
    * loses its file in the meantime, because the remaining parts would be empty.
    */
   async *rows(query: HistoryQuery): AsyncGenerator<readonly HistoryRow[]> {
-    const checkRunning = () => {
-      if (this.isStopped) throw new Refused(503, refusal("pi-stopping"));
-    };
-
-    checkRunning();
+    this.checkRunning();
     const { movedAside } = this.file.state();
     for await (const rows of readRows(this.charts, query)) {
       yield rows;
-      checkRunning();
+      this.checkRunning();
       if (this.file.state().movedAside !== movedAside) throw new Error("the history is damaged");
     }
   }
@@ -306,18 +284,19 @@ export class History implements Service {
   segments(room: string, kind: Kind): readonly SegmentDocument[] {
     this.recorder.load();
     const { file } = this;
+
     return this.charts.seriesOf({ room, kind }).flatMap(({ number: series, name }) =>
-      TIERS.flatMap((tier) =>
-        file.heads({ series, tier, fromMs: 0, toMs: Number.MAX_SAFE_INTEGER }),
-      ).map(({ tier, startMs, hash, seal }) => ({
-        node: name.origin,
-        node_name: nodeName(this.context.replica, name.origin),
-        sensor: name.sensor,
-        tier,
-        sha256: toHex(hash),
-        start: instant(startMs),
-        sealed: seal === "sealed",
-      })),
+      TIERS.flatMap((tier) => file.heads({ series, tier })).map(
+        ({ tier, startMs, hash, seal }) => ({
+          node: name.origin,
+          node_name: nodeName(this.context.replica, name.origin),
+          sensor: name.sensor,
+          tier,
+          sha256: toHex(hash),
+          start: instant(startMs),
+          sealed: seal === "sealed",
+        }),
+      ),
     );
   }
 
@@ -340,6 +319,10 @@ export class History implements Service {
     if (this.recorder.space.isFull()) faults.push(fault("history-full"));
     if (movedAside) faults.push(fault("file-damaged", { file: movedAside }));
     return faults;
+  }
+
+  private checkRunning(): void {
+    if (this.isStopped) throw new Refused(503, refusal("pi-stopping"));
   }
 
   private check(): void {

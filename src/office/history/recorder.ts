@@ -204,10 +204,8 @@ export class Recorder {
 
     const append = this.unwritten.finish();
     this.unwritten = undefined;
-    if (this.parts.file.commit({ series: this.index.unsaved(), append }).ok) {
-      this.blocks += 1;
-      this.index.markSaved();
-    } else this.hasLostBlock = true;
+    if (this.index.saveWith(this.parts.file, { append })) this.blocks += 1;
+    else this.hasLostBlock = true;
     this.restoreLostFile();
   }
 
@@ -245,16 +243,16 @@ export class Recorder {
     if (coarser === undefined) return;
 
     const isOwn = this.index.get(series)?.name.origin === this.parts.self;
-    const range = { series, tier: coarser, fromMs: spanStart(coarser, startMs) };
-    const heads = this.parts.file.heads({ ...range, toMs: range.fromMs + 1 });
+    const fromMs = spanStart(coarser, startMs);
+    const rollUp = this.parts.file.head({ series, tier: coarser, startMs: fromMs });
     // Another node's sealed roll-up matches the hash that it published, so only our own can be
     // outdated despite its seal.
-    const stale = heads.filter(({ seal }) => seal === "open" || (isOwn && seal === "sealed"));
-    if (stale.length === 0 || !this.hasAllSince(series, tier, range.fromMs)) return;
-    if (this.space.isDeleted({ tier, startMs: range.fromMs }, PLANS[coarser].spanMs)) return;
+    const isStale = rollUp?.seal === "open" || (isOwn && rollUp?.seal === "sealed");
+    if (!isStale || !this.hasAllSince(series, tier, fromMs)) return;
+    if (this.space.isDeleted({ tier, startMs: fromMs }, PLANS[coarser].spanMs)) return;
 
-    this.parts.file.commit({ drop: stale });
-    if (isOwn) this.parts.onReopened(coarser, range.fromMs);
+    this.parts.file.commit({ drop: [rollUp] });
+    if (isOwn) this.parts.onReopened(coarser, fromMs);
   }
 
   /**
@@ -263,7 +261,7 @@ export class Recorder {
    */
   private hasAllSince(series: number, tier: Tier, startMs: Millis): boolean {
     const { file, retention } = this.parts;
-    const heads = file.heads({ series, tier, fromMs: 0, toMs: Number.MAX_SAFE_INTEGER });
+    const heads = file.heads({ series, tier });
     const [oldest] = heads;
     const hasOlder = oldest !== undefined && oldest.startMs < startMs;
     return hasOlder || heads.length < retention()[tier];
@@ -292,11 +290,10 @@ export class Recorder {
     let closed: ClosedHour[] = [];
     const commit = (): boolean => {
       const put = closed.map(({ row }) => row);
-      const result = this.parts.file.commit({ series: this.index.unsaved(), put });
+      const isSaved = this.index.saveWith(this.parts.file, { put });
       this.restoreLostFile();
-      if (!result.ok) return false;
+      if (!isSaved) return false;
 
-      this.index.markSaved();
       for (const { state, row, size } of closed) {
         this.segmentChanged(row);
         if (row.seal === "sealed") this.unreportedHours.add(row.startMs);
@@ -381,10 +378,10 @@ export class Recorder {
     for (const tier of TIERS) {
       for (const startMs of file.unrolled(state.number, tier)) {
         if (!this.isFinished(state, startMs + PLANS[tier].spanMs, ROLL_UP_DELAY_MS)) continue;
-        // The remainder of a partly deleted day must not be published as the whole day.
-        const isIncomplete =
-          this.space.isDeleted({ tier, startMs }) && this.lacksEarlyRollUp(state, tier, startMs);
-        if (isIncomplete) continue;
+        // The remainder of a partly deleted day must not be published as the whole day, unless an
+        // early roll-up holds the deleted part.
+        const id = { series: state.number, tier, startMs };
+        if (this.space.isDeleted(id) && file.head(id) === undefined) continue;
         if (this.parts.isAwaited({ origin: state.name.origin, tier, startMs })) continue;
 
         // Run the roll-up to its end, and pause whenever it does.
@@ -396,11 +393,6 @@ export class Recorder {
       // The next tier has to wait for the next run, when these roll-ups are in the file.
       if (hasNew) return;
     }
-  }
-
-  /** Whether a span has no early roll-up that holds its deleted part. */
-  private lacksEarlyRollUp({ number: series }: SeriesState, tier: Tier, fromMs: Millis): boolean {
-    return this.parts.file.heads({ series, tier, fromMs, toMs: fromMs + 1 }).length === 0;
   }
 
   /** Returns the segments of a series that exceed its retention limits and can be deleted now. */
@@ -417,8 +409,7 @@ export class Recorder {
     for (const state of this.index.all()) {
       if (!this.index.isEvictable(state) || !hasEnded(state.name)) continue;
 
-      const wholeSeries = { series: state.number, fromMs: 0, toMs: Number.MAX_SAFE_INTEGER };
-      const heads = TIERS.flatMap((tier) => file.heads({ ...wholeSeries, tier }));
+      const heads = TIERS.flatMap((tier) => file.heads({ series: state.number, tier }));
       if (file.commit({ forget: state.number }).ok) {
         // Publish new hashes. The old ones cover the deleted segments, so peers could no longer
         // fetch those spans.
@@ -441,12 +432,11 @@ export class Recorder {
   /** Replaces the journal with the readings of all open hours. */
   private rewriteJournal(): void {
     const journal = encodeJournal(this.index.openReadings());
-    if (this.parts.file.commit({ series: this.index.unsaved(), journal }).ok) {
+    if (this.index.saveWith(this.parts.file, { journal })) {
       this.unwritten = undefined;
       this.hasLostBlock = false;
       this.blocks = 0;
       this.closedReadings = 0;
-      this.index.markSaved();
     }
   }
 
@@ -508,9 +498,8 @@ export class Recorder {
     return !state.open.has(startMs) && this.isStoredSealed(state, startMs);
   }
 
-  private isStoredSealed({ number, name }: SeriesState, fromMs: Millis): boolean {
+  private isStoredSealed({ number, name }: SeriesState, startMs: Millis): boolean {
     if (name.origin === this.parts.self) return false;
-    const range = { series: number, tier: "raw", fromMs, toMs: fromMs + 1 } as const;
-    return this.parts.file.heads(range).some(({ seal }) => seal === "sealed");
+    return this.parts.file.head({ series: number, tier: "raw", startMs })?.seal === "sealed";
   }
 }

@@ -32,13 +32,14 @@ export const SPANS_MAX = 128;
 const span = record({ index: uint(1), hash: bytes(2, HASH_BYTES, HASH_BYTES) });
 const spansRecord = record({ closed: many(nested(1, span), SPANS_MAX) });
 
+/** All lists of hashes have the same format, and outlive the Pi that published them. */
+const hashList = { record: spansRecord, kept: copyRemovedHashes, isKeptEncoded: true } as const;
+
 /** The hashes of a Pi's closed spans in each tier. A span begins at `index` times its length. */
 export const historyTable = singleWriterTable({
   name: "history",
   key: wordKey<Tier>(TIERS),
-  record: spansRecord,
-  kept: copyRemovedHashes,
-  isKeptEncoded: true,
+  ...hashList,
 });
 
 /**
@@ -48,18 +49,14 @@ export const historyTable = singleWriterTable({
 export const olderHistoryTable = singleWriterTable({
   name: "older-history",
   key: keyOfParts({ tier: wordKey<Tier>(TIERS), page: numberKey(), node: nodeKey }),
-  record: spansRecord,
-  kept: copyRemovedHashes,
-  isKeptEncoded: true,
+  ...hashList,
 });
 
 /** The hashes that a removed Pi had published. Any Pi can hold a copy. */
 export const removedHistoryTable = singleWriterTable({
   name: "removed-history",
   key: keyOfParts({ tier: wordKey<Tier>(TIERS), node: nodeKey }),
-  record: spansRecord,
-  kept: copyRemovedHashes,
-  isKeptEncoded: true,
+  ...hashList,
 });
 
 /**

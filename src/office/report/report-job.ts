@@ -125,7 +125,7 @@ export class ReportJob {
       rooms: [],
     };
 
-    this.done = this.compute(knownRooms, selected, { fromMs, untilMs, summarisedUntilMs }).finally(
+    this.done = this.compute(knownRooms, selected, [fromMs, untilMs], summarisedUntilMs).finally(
       () => {
         this.endedMs = context.clock.monotonicMs();
       },
@@ -153,11 +153,8 @@ export class ReportJob {
   private async compute(
     knownRooms: readonly KnownRoom[],
     selected: ReadonlySet<string> | undefined,
-    {
-      fromMs,
-      untilMs,
-      summarisedUntilMs,
-    }: Record<"fromMs" | "untilMs" | "summarisedUntilMs", Millis>,
+    [fromMs, untilMs]: Span,
+    summarisedUntilMs: Millis,
   ): Promise<void> {
     // Readings that arrive during the job may come too late for it, so its start decides.
     const complete = await this.context.use(historyFeature).prepareToRead([fromMs, untilMs]);

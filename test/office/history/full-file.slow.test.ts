@@ -129,7 +129,7 @@ test("a Pi with most of the sensors keeps its hourly data for as long as the oth
       const segment = { series: state.name, tier: "hour", startMs, holdMs: 1, buckets } as const;
       return fixture.segments.row(state, segment, "sealed");
     });
-    assert.ok(fixture.file.commit({ series: index.unsaved(), put }).ok);
+    assert.ok(index.saveWith(fixture.file, { put }));
     fixture.runDays(1 / 24);
   }
 

@@ -86,16 +86,14 @@ export class HistoryFixture {
       onLimit: (limit) => void this.limits.add(limit),
     });
     const { index, clocks } = this.recorder;
-    const rules = () => ({ nodes: [] });
-    this.charts = new Charts(
+    this.charts = new Charts({
       index,
       segments,
       clocks,
-      rules,
-      (node) => this.removed.has(node),
-      async () => {},
-      () => [],
-    );
+      isRemoved: (node) => this.removed.has(node),
+      pause: async () => {},
+      excluded: () => [],
+    });
   }
 
   /** Runs until a time, with one reading per minute from each origin. */

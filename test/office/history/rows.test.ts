@@ -106,7 +106,7 @@ for (const kind of ["co2", "motion", "contact", "heating"] as const) {
 test("a row uses imported readings for the time in which nothing was measured", async (context) => {
   const imported = openCharts(context, "co2", repeatReading(toSteps("co2", 900), 0, 4 * 24));
   const charts = openCharts(context, "co2", repeatReading(toSteps("co2", 500), 3 * 24, 8 * 24));
-  Object.assign(charts, { imported });
+  Object.assign(Reflect.get(charts, "parts"), { imported });
 
   await assertMean(charts, "co2", 8 * DAY_MS, (3 * 900 + 5 * 500) / 8);
 });

@@ -16,8 +16,8 @@ import { hasUnit } from "./units.ts";
  * uses it as the name of a new device.
  */
 const WORD = /0x[\da-f]+|[\p{L}\p{M}]+|\d+|%/gu;
-/** The most words in the name of a kind or a unit: "sound pressure level", "mm hg". */
-const PHRASE_WORDS_MAX = 3;
+/** The numbers of words in the name of a kind or a unit. The longest match wins. */
+const PHRASE_LENGTHS = [3, 2, 1];
 const BRACKETS = /[([]([^)\]]*)[)\]]/g;
 /** This is how "(℃)" looks if it was saved in a Chinese, Japanese or Korean encoding. */
 const GARBLED_UNIT = /\([\x81¡¢\ufffd].\)/;
@@ -141,9 +141,9 @@ function splitAtKinds(words: readonly string[]) {
   let after: string[] = [];
   for (let index = 0; index < words.length; ) {
     // Find the longest phrase that starts at this word and names a kind.
-    const phrase = phrasesOf(words.slice(index), (remaining, length) =>
-      remaining.slice(0, length),
-    ).find((candidate) => !candidate.includes("%") && kindOfName(candidate.join(" ")));
+    const phrase = PHRASE_LENGTHS.map((length) => words.slice(index, index + length)).find(
+      (candidate) => !candidate.includes("%") && kindOfName(candidate.join(" ")),
+    );
     const kind = kindOfName(phrase?.join("") ?? "");
     if (kind === undefined) {
       after.push(words[index] ?? "");
@@ -164,7 +164,7 @@ function findIndexUnit(text: string): string {
 
 /** Splits a trailing unit off a list of words. The unit is empty if there is none. */
 function splitAtUnit(kind: Kind, words: readonly string[]) {
-  const phrase = phrasesOf(words, (remaining, length) => remaining.slice(-length)).find(
+  const phrase = PHRASE_LENGTHS.map((length) => words.slice(-length)).find(
     (candidate) => isUnitOf(kind, candidate.join("")) || RAW_UNIT.test(candidate.join("")),
   );
   // In "Temperature room C", the "C" is part of the room's name, and doesn't mean Celsius.
@@ -172,15 +172,6 @@ function splitAtUnit(kind: Kind, words: readonly string[]) {
     return { words, unit: "" };
   }
   return { words: words.slice(0, -phrase.length), unit: phrase.join("") };
-}
-
-/** Returns the phrases that `cut` takes from one end of the words, with the longest first. */
-function phrasesOf(
-  words: readonly string[],
-  cut: (words: readonly string[], length: number) => readonly string[],
-): readonly (readonly string[])[] {
-  const longest = Math.min(PHRASE_WORDS_MAX, words.length);
-  return Array.from({ length: longest }, (_, index) => cut(words, longest - index));
 }
 
 /** Whether a text names a unit that values of this kind can be converted from. */

@@ -142,12 +142,9 @@ function chart(
     cli,
   );
 
-  // Each point is a tuple of its time, mean, minimum and maximum.
-  const values = points.flatMap(([, , min, max]) => [min, max]);
-  const lowest = text(Math.min(...values));
-  const highest = text(Math.max(...values));
+  const { lowest, highest } = summarisePoints(points);
   const [, latestMean] = latest;
-  const heading = `${title}: ${text(latestMean)} (min ${lowest}, max ${highest})`;
+  const heading = `${title}: ${text(latestMean)} (min ${text(lowest)}, max ${text(highest)})`;
   return `${[heading, ...lines, drawTimeAxis(document, margin, columns, zone)].join("\n")}\n`;
 }
 

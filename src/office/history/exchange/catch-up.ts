@@ -348,9 +348,8 @@ export class CatchUp {
   private store(put: readonly SegmentRow[]): boolean {
     const { index } = this.recorder;
     if (put.length === 0) return false;
-    if (!this.segmentServer.file.commit({ series: index.unsaved(), put }).ok) return false;
+    if (!index.saveWith(this.segmentServer.file, { put })) return false;
 
-    index.markSaved();
     for (const row of put) this.recorder.segmentChanged(row);
     return true;
   }

@@ -130,7 +130,7 @@ export class Publisher {
     for (const tier of TIERS) {
       const stored = new Set<Millis>();
       for (const { number: series } of index.ofOrigin(self)) {
-        const heads = file.heads({ series, tier, fromMs: 0, toMs: Number.MAX_SAFE_INTEGER });
+        const heads = file.heads({ series, tier });
         for (const { startMs, seal } of heads) if (seal === "sealed") stored.add(startMs);
         yield;
       }

@@ -39,20 +39,17 @@ export class SegmentServer {
   ) {}
 
   /** Returns the metadata of a span's stored segments, without their bodies. */
-  heads({ origin, tier, startMs: fromMs }: SpanId): readonly SegmentHead[] {
-    // This range only matches the segments that start exactly at the start of the span.
-    const range = { tier, fromMs, toMs: fromMs + 1 };
+  heads({ origin, tier, startMs }: SpanId): readonly SegmentHead[] {
     return this.index
       .ofOrigin(origin)
-      .flatMap(({ number: series }) => this.file.heads({ ...range, series }));
+      .flatMap(({ number: series }) => this.file.head({ series, tier, startMs }) ?? []);
   }
 
   /** Whether any segment of a span is stored. */
-  hasSegments({ origin, tier, startMs: fromMs }: SpanId): boolean {
-    const range = { tier, fromMs, toMs: fromMs + 1 };
+  hasSegments({ origin, tier, startMs }: SpanId): boolean {
     return this.index
       .ofOrigin(origin)
-      .some(({ number: series }) => this.file.heads({ ...range, series }).length > 0);
+      .some(({ number: series }) => this.file.head({ series, tier, startMs }) !== undefined);
   }
 
   manifest(span: SpanId, heads = this.heads(span)): SpanManifest {
@@ -153,17 +150,13 @@ export class SegmentServer {
 
   /** Returns the sorted start times of a series' unsealed hours, both stored and in memory. */
   private unsealedStarts(state: SeriesState, fromMs: Millis): readonly Millis[] {
-    const range = { series: state.number, tier: "raw", toMs: Number.MAX_SAFE_INTEGER } as const;
-    const unsealed = this.file.heads({ ...range, fromMs }).filter(({ seal }) => seal === "open");
-    const newest = Math.max(
-      fromMs,
-      ...state.open.keys(),
-      ...unsealed.map(({ startMs }) => startMs),
-    );
-    const stored = unsealed.filter(({ startMs }) => startMs >= newest - UNSEALED_MS_MAX);
+    const heads = this.file.heads({ series: state.number, tier: "raw", fromMs });
+    const stored = heads.filter(({ seal }) => seal === "open").map(({ startMs }) => startMs);
+    const open = [...state.open.keys()].filter((startMs) => startMs >= fromMs);
 
-    const starts = new Set(stored.map(({ startMs }) => startMs));
-    for (const start of state.open.keys()) if (start >= fromMs) starts.add(start);
+    const oldestMs = Math.max(...stored, ...open) - UNSEALED_MS_MAX;
+    const starts = new Set([...stored.filter((startMs) => startMs >= oldestMs), ...open]);
+
     return [...starts].sort((left, right) => left - right);
   }
 }

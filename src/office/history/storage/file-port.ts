@@ -87,7 +87,7 @@ export interface StoredBlock {
 }
 
 /** The blocks of an `ImportedSeries` whose days start in this range. */
-export interface BlockRange extends SpanRange {
+export interface BlockRange extends Required<SpanRange> {
   readonly tier: "minute" | "hour";
 }
 
@@ -116,12 +116,12 @@ export interface HistoryBatch {
   readonly deleted?: TierSpan;
 }
 
-/** Segments of one series in one tier that start in this range. `toMs` is exclusive. */
+/** Segments of one series in one tier that start in this range, if given. `toMs` is exclusive. */
 export interface SpanRange {
   readonly series: number;
   readonly tier: Tier;
-  readonly fromMs: Millis;
-  readonly toMs: Millis;
+  readonly fromMs?: Millis;
+  readonly toMs?: Millis;
 }
 
 export interface HistoryState {
@@ -142,9 +142,10 @@ export interface HistoryFile {
   /** Writes the whole batch or nothing. A power cut may lose the commits of the last minutes. */
   commit(batch: HistoryBatch): Result<void, StoreFailure>;
   /** Returns the segments in a range, sorted by time. */
-  segments(range: SpanRange): readonly SegmentRow[];
+  segments(range: Required<SpanRange>): readonly SegmentRow[];
   /** Like `segments`, without the bodies. */
   heads(range: SpanRange): readonly SegmentHead[];
+  head(id: SegmentId): SegmentHead | undefined;
   /** Returns the start times of the segments beyond the newest `keepMax` that need no roll-up. */
   surplus(series: number, tier: Tier, keepMax: number): readonly Millis[];
   /** Returns the start times of this tier's spans that still need to be rolled up. */

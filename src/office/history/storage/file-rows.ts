@@ -47,13 +47,12 @@ const DELETED_MAX = 128;
 /** Sizes are averaged over this many segments, so that daily segments include a weekend. */
 const SIZE_SAMPLES_MAX = 7;
 
-interface IdRow {
+type IdColumns = [tier: number, startMs: Millis, series: number];
+
+interface HeadRow {
   readonly tier: number;
   readonly start_ms: Millis;
   readonly series: number;
-}
-
-interface HeadRow extends IdRow {
   readonly sealed: number;
   readonly hash: Uint8Array;
 }
@@ -88,9 +87,7 @@ export function writeBatch(statements: Statements, batch: HistoryBatch): void {
 
   // Deleting comes first, so that a full file has space for the rest.
   if (journal !== undefined) clearJournal.run();
-  for (const { tier, startMs, series: number } of drop) {
-    dropSegment.run(TIERS.indexOf(tier), startMs, number);
-  }
+  for (const id of drop) dropSegment.run(...toColumns(id));
   if (batch.deleted !== undefined) {
     const { tier, startMs } = batch.deleted;
     if (tier === "hour") statements.dropDays.run(startMs + PLANS.hour.spanMs);
@@ -98,12 +95,9 @@ export function writeBatch(statements: Statements, batch: HistoryBatch): void {
       statement.run({ tier: TIERS.indexOf(tier), startMs });
   }
 
-  for (const { tier, startMs, series: number, seal, hash, body } of put) {
-    putSegment.run(TIERS.indexOf(tier), startMs, number, SEALS.indexOf(seal), hash, body);
-  }
-  for (const { tier, startMs, series: number } of seal) {
-    sealSegment.run(TIERS.indexOf(tier), startMs, number);
-  }
+  for (const row of put)
+    putSegment.run(...toColumns(row), SEALS.indexOf(row.seal), row.hash, row.body);
+  for (const id of seal) sealSegment.run(...toColumns(id));
 
   if (batch.forget !== undefined)
     for (const statement of statements.forget) statement.run(batch.forget);
@@ -125,13 +119,14 @@ export function intactBlocks(statements: Statements): readonly Uint8Array[] {
     .flatMap((row) => (isIntact(row) ? [new Uint8Array(row.block)] : []));
 }
 
-function segmentIdOf({ tier, start_ms: startMs, series }: IdRow): SegmentId {
-  return { tier: TIERS[tier] ?? "raw", startMs, series };
+function toColumns({ tier, startMs, series }: SegmentId): IdColumns {
+  return [TIERS.indexOf(tier), startMs, series];
 }
 
-export function headOf(row: HeadRow): SegmentHead {
-  const seal = SEALS[row.sealed] ?? "open";
-  return { ...segmentIdOf(row), seal, hash: new Uint8Array(row.hash) };
+export function headOf({ tier, start_ms: startMs, series, sealed, hash }: HeadRow): SegmentHead {
+  const seal = SEALS[sealed] ?? "open";
+
+  return { tier: TIERS[tier] ?? "raw", startMs, series, seal, hash: new Uint8Array(hash) };
 }
 
 /**
@@ -150,6 +145,7 @@ export type Statements = ReturnType<typeof prepareStatements>;
 
 export function prepareStatements(db: Database) {
   const sql = <In extends unknown[], Out = never>(text: string) => db.prepare<In, Out>(text);
+  const id = "tier = ? AND start_ms = ? AND series = ?";
   const range = "tier = ? AND series = ? AND start_ms >= ? AND start_ms < ?";
   // `named` gives each column an alias, so that a corrupt schema can't change the names in a
   // result.
@@ -210,7 +206,9 @@ export function prepareStatements(db: Database) {
            coalesce(avg(bytes), 0) AS meanBytes FROM (
              SELECT length(body) AS bytes FROM days
              ORDER BY start_ms DESC LIMIT ${SIZE_SAMPLES_MAX})`),
-    deleted: sql<[], Omit<IdRow, "series">>(`SELECT ${named("tier, start_ms")} FROM deleted`),
+    deleted: sql<[], Pick<HeadRow, "tier" | "start_ms">>(
+      `SELECT ${named("tier, start_ms")} FROM deleted`,
+    ),
     // Moves a span to the end of the list of deleted spans, and trims that list.
     noteDeleted: [
       "DELETE FROM deleted WHERE tier = @tier AND start_ms = @startMs",
@@ -223,17 +221,13 @@ export function prepareStatements(db: Database) {
       "INSERT OR REPLACE INTO series VALUES (@number, @origin, @sensor, @kind, @room)",
     ),
     putSegment: sql<
-      [number, Millis, number, number, Uint8Array, Uint8Array]
+      [...IdColumns, number, Uint8Array, Uint8Array]
     >(`INSERT INTO segments (tier, start_ms, series, sealed, hash, body)
          VALUES (?, ?, ?, ?, ?, ?)
          ON CONFLICT (tier, series, start_ms) DO UPDATE
          SET sealed = excluded.sealed, hash = excluded.hash, body = excluded.body`),
-    dropSegment: sql<[number, Millis, number]>(
-      "DELETE FROM segments WHERE tier = ? AND start_ms = ? AND series = ?",
-    ),
-    sealSegment: sql<[number, Millis, number]>(
-      "UPDATE segments SET sealed = 1 WHERE tier = ? AND start_ms = ? AND series = ?",
-    ),
+    dropSegment: sql<IdColumns>(`DELETE FROM segments WHERE ${id}`),
+    sealSegment: sql<IdColumns>(`UPDATE segments SET sealed = 1 WHERE ${id}`),
     forget: [
       // Listing all tiers lets SQLite use the index `by_span`, whose first column is `tier`.
       sql<[number]>("DELETE FROM segments WHERE tier IN (0, 1, 2) AND series = ?"),

@@ -29,6 +29,7 @@ import type {
   ImportedSeries,
   NumberedSeries,
   SegmentHead,
+  SegmentId,
   SegmentRow,
   SpanRange,
   StoredBlock,
@@ -133,15 +134,21 @@ export class SqliteHistory implements HistoryFile, Copyable {
     return ok(undefined);
   }
 
-  segments({ tier, series, fromMs, toMs }: SpanRange): readonly SegmentRow[] {
+  segments({ tier, series, fromMs, toMs }: Required<SpanRange>): readonly SegmentRow[] {
     const index = TIERS.indexOf(tier);
     const rows = this.read((sql) => sql.segments.all(index, series, fromMs, toMs), []);
+
     return rows.map((row) => ({ ...headOf(row), body: new Uint8Array(row.body) }));
   }
 
-  heads({ tier, series, fromMs, toMs }: SpanRange): readonly SegmentHead[] {
+  heads({ tier, series, fromMs = 0, toMs = Infinity }: SpanRange): readonly SegmentHead[] {
     const rows = this.read((sql) => sql.heads.all(TIERS.indexOf(tier), series, fromMs, toMs), []);
+
     return rows.map(headOf);
+  }
+
+  head({ series, tier, startMs }: SegmentId): SegmentHead | undefined {
+    return this.heads({ series, tier, fromMs: startMs, toMs: startMs + 1 })[0];
   }
 
   surplus(series: number, tier: Tier, keepMax: number): readonly Millis[] {

@@ -59,14 +59,9 @@ export function* estimateGrowth({
     .filter((atMs) => atMs <= clock.wallMs())
     .slice(-RECENT_DAYS);
   for (const { number: series } of index.all()) {
-    const recent = {
-      series,
-      tier: "minute",
-      fromMs: recentDayStarts[0] ?? 0,
-      toMs: Infinity,
-    } as const;
     // A series without recent readings has ended, and won't grow any more.
-    if (file.heads(recent).length === 0) continue;
+    if (file.heads({ series, tier: "minute", fromMs: recentDayStarts[0] ?? 0 }).length === 0)
+      continue;
 
     const keepMax = retention();
     const minutes = file.sizeOf(series, "minute");

@@ -16,11 +16,11 @@ import type { HistoryFile, Seal, SegmentRow } from "./file-port.ts";
 import {
   BUCKETS_MAX,
   decodePacked,
-  decodeSegment,
   encodeSegment,
   type PackedSegment,
   packSegment,
   type Segment,
+  unpackSegment,
 } from "./segment.ts";
 import type { SeriesState } from "./series-index.ts";
 import { finerThan, PLANS, type Tier } from "./tiers.ts";
@@ -79,7 +79,7 @@ export class SegmentStore {
   rollUpEarly(state: SeriesState, tier: Tier, startMs: Millis, toMs: Millis): SegmentRow {
     const [row] = this.file.segments({ series: state.number, tier, fromMs: startMs, toMs });
     const empty = { series: state.name, tier, startMs, holdMs: 0, buckets: [] };
-    const known = (row && this.decode(state, row)) ?? empty;
+    const known = (row && this.decode(state, row)) ?? packSegment(empty);
     return this.row(state, this.completeRollUp(state, known, toMs), "early");
   }
 
@@ -96,35 +96,28 @@ export class SegmentStore {
 
   /** Returns the start of each span of a tier that has readings, including the open hours. */
   listStarts({ number: series, open }: SeriesState, tier: Tier): readonly Millis[] {
-    const heads = this.file.heads({ series, tier, fromMs: 0, toMs: Number.MAX_SAFE_INTEGER });
-    const starts = heads.map(({ startMs }) => startMs);
+    const starts = this.file.heads({ series, tier }).map(({ startMs }) => startMs);
     return tier === "raw" ? [...starts, ...open.keys()] : starts;
   }
 
   /** Returns the same segments as `range`, with packed buckets. */
   packed(state: SeriesState, tier: Tier, fromMs: Millis, toMs: Millis): readonly PackedSegment[] {
     const rows = this.file.segments({ series: state.number, tier, fromMs, toMs });
-    return rows.flatMap(({ seal, body, hash, startMs }) => {
-      const isFinal = seal === "sealed" && Buffer.compare(this.hash(body), hash) === 0;
-      const read = isFinal ? decodePacked(body) : undefined;
-      if (read?.ok && read.value.startMs === startMs && read.value.tier === tier) return read.value;
-      // Leave unsealed and damaged segments to the slower `range`, which handles them.
-      return this.range(state, tier, startMs, startMs + 1).map(packSegment);
+    return rows.flatMap((row) => {
+      const segment = this.decode(state, row);
+      if (segment === undefined || row.seal !== "early") return segment ?? [];
+
+      return packSegment(this.completeRollUp(state, segment, row.startMs + PLANS[tier].spanMs));
     });
   }
 
   /** Returns the intact segments that start at or after `fromMs`, and before `toMs`. */
   range(state: SeriesState, tier: Tier, fromMs: Millis, toMs: Millis): readonly Segment[] {
-    const rows = this.file.segments({ series: state.number, tier, fromMs, toMs });
-    return rows.flatMap((row) => {
-      const segment = this.decode(state, row);
-      if (segment === undefined || row.seal !== "early") return segment ?? [];
-      return this.completeRollUp(state, segment, row.startMs + PLANS[tier].spanMs);
-    });
+    return this.packed(state, tier, fromMs, toMs).map(unpackSegment);
   }
 
   /** Adds the finer segments and open hours before `toMs` to an early roll-up. */
-  private completeRollUp(state: SeriesState, early: Segment, toMs: Millis): Segment {
+  private completeRollUp(state: SeriesState, early: PackedSegment, toMs: Millis): Segment {
     const { tier, startMs } = early;
     const open = [...state.open].filter(([atMs]) => atMs >= startMs && atMs < toMs);
     const finer = [
@@ -133,7 +126,7 @@ export class SegmentStore {
     ];
 
     // Several tiers can contain the same readings, so keep the fullest bucket instead of adding.
-    const byStart = new Map(early.buckets.map((bucket) => [bucket.atMs, bucket]));
+    const byStart = new Map(early.buckets.unpacked().map((bucket) => [bucket.atMs, bucket]));
     for (const bucket of finer.flatMap(({ buckets }) => rollUp(buckets, tier))) {
       if (bucket.count >= (byStart.get(bucket.atMs)?.count ?? 0)) byStart.set(bucket.atMs, bucket);
     }
@@ -143,10 +136,10 @@ export class SegmentStore {
     return { ...early, holdMs, buckets };
   }
 
-  private decode(state: SeriesState, row: SegmentRow): Segment | undefined {
+  private decode(state: SeriesState, row: SegmentRow): PackedSegment | undefined {
     const { body, hash, tier, startMs } = row;
     const isIntact = Buffer.compare(this.hash(body), hash) === 0;
-    const decoded = isIntact ? decodeSegment(body) : undefined;
+    const decoded = isIntact ? decodePacked(body) : undefined;
     if (decoded?.ok && decoded.value.startMs === startMs && decoded.value.tier === tier) {
       return decoded.value;
     }

@@ -44,6 +44,10 @@ export function packSegment(segment: Segment): PackedSegment {
   return { ...segment, buckets: PackedBuckets.of(segment.buckets) };
 }
 
+export function unpackSegment(segment: PackedSegment): Segment {
+  return { ...segment, buckets: segment.buckets.unpacked() };
+}
+
 const FORMAT = 1;
 /** Allows one reading per second for an hour. A faster sensor loses some of its readings. */
 export const BUCKETS_MAX = 3_600;
@@ -86,7 +90,7 @@ export function encodeSegment({ series, tier, startMs, holdMs, buckets }: Segmen
 /** Decodes untrusted or damaged bytes. Rejects anything that `encodeSegment` can't produce. */
 export function decodeSegment(body: Uint8Array): Result<Segment> {
   const read = decodePacked(body);
-  return read.ok ? ok({ ...read.value, buckets: read.value.buckets.unpacked() }) : read;
+  return read.ok ? ok(unpackSegment(read.value)) : read;
 }
 
 /** Like `decodeSegment`, without an object for each bucket. */

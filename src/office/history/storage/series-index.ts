@@ -14,7 +14,7 @@ import type { NodeId } from "#base/id";
 import type { Limit } from "#base/problems/fault";
 import type { Millis } from "#base/time/time";
 import { decodeJournal, type JournalReading, OpenHour } from "../readings.ts";
-import type { HistoryFile, NumberedSeries } from "./file-port.ts";
+import type { HistoryBatch, HistoryFile, NumberedSeries } from "./file-port.ts";
 import { BUCKETS_MAX, type SeriesName } from "./segment.ts";
 import { spanStart } from "./tiers.ts";
 
@@ -206,13 +206,12 @@ export class SeriesIndex {
     }
   }
 
-  unsaved(): readonly NumberedSeries[] {
-    return this.unsavedSeries.map(({ number, name }) => ({ number, name }));
-  }
+  /** Writes a batch together with the series that the file lacks. Returns whether that worked. */
+  saveWith(file: HistoryFile, batch: HistoryBatch): boolean {
+    const { ok } = file.commit({ ...batch, series: this.unsavedSeries });
+    if (ok) this.unsavedSeries = [];
 
-  /** Notes that the series from `unsaved` have been written to the file. */
-  markSaved(): void {
-    this.unsavedSeries = [];
+    return ok;
   }
 
   /** Call this when the file was lost, so that all series are written to the new file. */

@@ -313,7 +313,7 @@ export class Space {
     if (coarser === undefined) return { drop };
 
     const fromMs = spanStart(coarser, startMs);
-    const [rollUp] = file.heads({ series, tier: coarser, fromMs, toMs: fromMs + 1 });
+    const rollUp = file.head({ series, tier: coarser, startMs: fromMs });
     const isRolledUp = rollUp !== undefined && rollUp.seal !== "early";
     if (isRolledUp) return { drop };
     // Peers still need our own segments until their roll-up is published.
