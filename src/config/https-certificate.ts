@@ -3,7 +3,7 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { createSecureContext } from "node:tls";
 import { type Fault, fault } from "#base/problems/fault";
-import { err, ok, type Result } from "#base/result";
+import { err, ok, type Result, tryOrUndefined } from "#base/result";
 import { readInput } from "#base/settings/read-input";
 import { HOUR_MS, type Millis } from "#base/time/time";
 import type { Config } from "./config.ts";
@@ -71,11 +71,9 @@ function readPem<T>(
     );
   }
 
-  try {
-    return ok({ pem, parsed: parse(pem) });
-  } catch {
-    return err(`${path} contains no ${content}. Use a file in PEM format.`);
-  }
+  const parsed = tryOrUndefined(() => parse(pem));
+  if (parsed === undefined) return err(`${path} contains no ${content}. Use a file in PEM format.`);
+  return ok({ pem, parsed });
 }
 
 /** Returns a fault if a certificate is configured and has expired or will expire soon. */

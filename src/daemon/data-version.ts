@@ -6,7 +6,7 @@
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { err, ok, type Result } from "#base/result";
+import { err, ok, type Result, tryOrUndefined } from "#base/result";
 import { STORE_FILE } from "#mesh/store/header";
 import { modesConvertedTable } from "#office/upgrade/feature";
 import { checkDataFormat } from "#trust/members/membership-file";
@@ -46,9 +46,5 @@ function needsConversion(folder: string): boolean {
 
 /** Errors are ignored here, because the store reports them when it opens the file. */
 function readOrEmpty(path: string): Buffer {
-  try {
-    return readFileSync(path);
-  } catch {
-    return Buffer.of();
-  }
+  return tryOrUndefined(() => readFileSync(path)) ?? Buffer.of();
 }

@@ -1,7 +1,7 @@
 // Generates random secrets, and rates, hashes and verifies administrators' passwords.
 
 import { execFile } from "node:child_process";
-import { randomBytes, scrypt, timingSafeEqual } from "node:crypto";
+import { randomBytes, type ScryptOptions, scrypt, timingSafeEqual } from "node:crypto";
 import { promisify } from "node:util";
 import { builtFile } from "#base/built-file";
 import type { Secrets } from "#feature/feature";
@@ -50,12 +50,8 @@ export const systemSecrets: Secrets = {
 function deriveHash(password: string, salt: Buffer, { ln, r, p }: typeof COST): Promise<Buffer> {
   // Keyboards encode accents in different ways (NIST SP 800-63B, section 5.1.1.2).
   const normalized = password.normalize("NFKC");
-  return new Promise((resolve, reject) => {
-    scrypt(normalized, salt, HASH_BYTES, { N: 2 ** ln, r, p }, (error, hash) => {
-      if (error === null) resolve(hash);
-      else reject(error);
-    });
-  });
+  const derive = promisify<string, Buffer, number, ScryptOptions, Buffer>(scrypt);
+  return derive(normalized, salt, HASH_BYTES, { N: 2 ** ln, r, p });
 }
 
 function base64(bytes: Buffer): string {

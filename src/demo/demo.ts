@@ -16,6 +16,7 @@ import { type NamedColumns, parseCorrection } from "#base/readings/files/correct
 import { explanationText } from "#base/readings/files/explanation-text";
 import type { Explanation } from "#base/readings/files/interpret";
 import type { DateOrder } from "#base/readings/files/times";
+import { tryOrUndefined } from "#base/result";
 import { SECOND_MS } from "#base/time/time";
 import { HISTORY_FILE } from "#daemon/backup/data-files";
 import { mintCertificates } from "#trust/keys/certificate";
@@ -283,11 +284,7 @@ async function countNodes(api: string, signal: AbortSignal): Promise<number> {
 }
 
 function makeFolder(): string | undefined {
-  try {
-    return mkdtempSync(join(tmpdir(), "watercooler-demo-"));
-  } catch {
-    return undefined;
-  }
+  return tryOrUndefined(() => mkdtempSync(join(tmpdir(), "watercooler-demo-")));
 }
 
 function printReady(

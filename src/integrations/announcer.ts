@@ -13,6 +13,7 @@ import { englishOf } from "#base/problems/diagnosis";
 import { type Fault, fault } from "#base/problems/fault";
 import { LASTING_MS } from "#base/problems/problem-types";
 import type { Service } from "#base/service";
+import { atMost } from "#base/time/deadline";
 import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { AlertDocument } from "#office/alerts/schemas";
 import { AlertNews } from "./alerts/alert-news.ts";
@@ -189,10 +190,7 @@ export class Announcer implements Service {
    */
   async handOver(): Promise<readonly Handover[]> {
     const attempts = this.allDestinations.flatMap(({ jobs }) => jobs.map((job) => job.attempt));
-    await new Promise<void>((resolve) => {
-      const cancel = this.context.timers.set(HANDOVER_MS_MAX, resolve);
-      void Promise.all(attempts).then(cancel).then(resolve);
-    });
+    await atMost(this.context.timers, HANDOVER_MS_MAX, Promise.all(attempts));
 
     return this.allDestinations.flatMap((destination) =>
       destination.jobs.flatMap((job) => {

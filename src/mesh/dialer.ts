@@ -3,6 +3,7 @@
 // their addresses. The caller reports each result with `onConnected` or `onFailed`.
 
 import { type Address, addressOf, type NodeId, splitAddress } from "#base/id";
+import { deleteWhere } from "#base/maps";
 import type { Peer } from "./protocol/overlay/messages.ts";
 
 /**
@@ -61,9 +62,7 @@ export class Dialer {
 
   /** Stops tracking all dials to a peer that is now connected, whichever end connected first. */
   onConnected(id: NodeId, remote: Address): void {
-    for (const [address, { peer }] of this.active) {
-      if (peer === id || address === remote) this.active.delete(address);
-    }
+    deleteWhere(this.active, ({ peer }, address) => peer === id || address === remote);
     this.waiting = this.waiting.filter(({ attempt }) => attempt.peer !== id);
     this.startWaiting();
   }

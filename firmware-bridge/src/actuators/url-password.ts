@@ -1,6 +1,8 @@
 // Keeps passwords out of the URLs of HTTP actuators. The URLs are ordinary settings that are shown
 // and exported, so they contain a placeholder, and the password is stored separately.
 
+import { tryOrUndefined } from "#base/result";
+
 const PLACEHOLDER = "{password}";
 /** Captures everything before the password in `http://user:password@host`, and the password. */
 const LOGIN = /^(\s*https?:\/\/[^/?#:]*:)([^/?#]+)(?=@)/i;
@@ -22,10 +24,6 @@ export function takePassword(url: string): { url: string; password: string } | u
 }
 
 function decodeLeniently(text: string): string {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    // The password contains a percent sign that was not encoded.
-    return text;
-  }
+  // Decoding fails if the password contains a percent sign that was not encoded.
+  return tryOrUndefined(() => decodeURIComponent(text)) ?? text;
 }

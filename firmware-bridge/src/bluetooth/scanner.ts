@@ -4,6 +4,7 @@
 // scanner also remembers the "new senders", which are supported sensors that haven't been added to
 // the office yet.
 
+import { getOrCreate } from "#base/maps";
 import type { Diagnosis } from "#base/problems/diagnosis";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { SensorDeps } from "../sensors/sensor.ts";
@@ -42,9 +43,7 @@ const scanners = new WeakMap<Radio, Scanner>();
 
 /** Returns the radio's shared scanner, creating it on first use. */
 export function scannerOf(radio: Radio, deps: SensorDeps): Scanner {
-  const scanner = scanners.get(radio) ?? new Scanner(radio, deps);
-  scanners.set(radio, scanner);
-  return scanner;
+  return getOrCreate(scanners, radio, () => new Scanner(radio, deps));
 }
 
 /** Decodes each packet once. The radio only listens while there are followers, or during a scan. */

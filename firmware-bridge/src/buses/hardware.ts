@@ -1,6 +1,7 @@
 // Bundles a machine's buses into one object. Drivers receive this object instead of opening
 // hardware themselves, so that tests and the demo can substitute an emulated board.
 
+import { getOrCreate } from "#base/maps";
 import type { Timers } from "#base/time/timers";
 import { BluezRadio } from "../bluetooth/bluez.ts";
 import type { Radio } from "../bluetooth/radio.ts";
@@ -47,14 +48,10 @@ export function createHardware(timers: Timers): Hardware {
   const budget = new BlockingBudget();
   const buses = new Map<number, I2cBus>();
   const files = new LinuxFiles({ timers, budget });
+  const openBus = (number: number) =>
+    new I2cQueue({ number, wire: new LinuxI2cBus(number), timers, budget });
   return {
-    i2c: (number) => {
-      const known = buses.get(number);
-      if (known !== undefined) return known;
-      const bus = new I2cQueue({ number, wire: new LinuxI2cBus(number), timers, budget });
-      buses.set(number, bus);
-      return bus;
-    },
+    i2c: (number) => getOrCreate(buses, number, () => openBus(number)),
     openLine,
     files,
     air: {},

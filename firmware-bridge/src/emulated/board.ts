@@ -1,6 +1,7 @@
 // An emulated Raspberry Pi header, with I2C bus 1 and GPIO pins. The demo and the tests run the
 // real scan and the real drivers on it. It needs neither root nor a native module.
 
+import { getOrCreate } from "#base/maps";
 import type { Clock } from "#base/time/time";
 import type { Hardware } from "../buses/hardware.ts";
 import type { SensorFiles } from "../buses/sysfs/port.ts";
@@ -38,11 +39,7 @@ export class EmulatedBoard {
 
   readonly hardware: Hardware = {
     isEmulated: true,
-    i2c: (number) => {
-      const bus = this.buses.get(number) ?? new EmulatedI2cBus(number);
-      this.buses.set(number, bus);
-      return bus;
-    },
+    i2c: (number) => getOrCreate(this.buses, number, () => new EmulatedI2cBus(number)),
     openLine: (request, events) => this.pins.openInput(request, events),
     openOutputLine: (request) => this.pins.openOutput(request),
     files: FILES,

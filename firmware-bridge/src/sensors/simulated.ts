@@ -4,6 +4,7 @@
 import type { Reading } from "#base/readings/reading";
 import type { Millis } from "#base/time/time";
 import { MINUTE_MS } from "#base/time/time";
+import { repeatEvery } from "#base/time/timers";
 import {
   type BaseConfig,
   type Sensor,
@@ -38,12 +39,9 @@ export class SimulatedDriver implements Sensor {
   }
 
   start(emit: (reading: Reading) => void): void {
-    const repeat = () => {
-      // Set the timer first, so that an error in `emit` doesn't stop the sensor.
-      this.cancelInterval = this.deps.timers.set(this.config.updateIntervalMs, repeat);
-      this.measure(emit);
-    };
-    repeat();
+    const measure = () => this.measure(emit);
+    this.cancelInterval = repeatEvery(this.deps.timers, this.config.updateIntervalMs, measure);
+    measure();
   }
 
   health(): SensorHealth {

@@ -4,6 +4,7 @@
 import { Resolver } from "node:dns/promises";
 import { hostname } from "node:os";
 import { isLinkLocal } from "#base/ip";
+import { deleteWhere } from "#base/maps";
 import { machineAddresses } from "#base/network/listen";
 import { textOrEmpty } from "#base/optional-file";
 import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
@@ -74,9 +75,7 @@ export class OwnNamesReader {
 
     this.lastAddressList = addresses.join();
     this.lookedUpMs = nowMs;
-    for (const known of this.dnsNames.keys()) {
-      if (!addresses.includes(known)) this.dnsNames.delete(known);
-    }
+    deleteWhere(this.dnsNames, (_, known) => !addresses.includes(known));
 
     for (const address of addresses) {
       this.parts.reverse(address).then(

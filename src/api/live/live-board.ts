@@ -10,6 +10,7 @@
 // Slow changes to the other items, such as a new CO₂ reading, are then postponed for that reader.
 // Every other change is "urgent". See `live-interest.ts`.
 
+import { deleteWhere } from "#base/maps";
 import type { Audience } from "#base/problems/audience";
 import type { Millis } from "#base/time/time";
 import { SECOND_MS } from "#base/time/time";
@@ -147,8 +148,7 @@ class DocumentList {
 
   /** Deletes removed keys that all readers know about. */
   prune(oldestVersion: number): void {
-    for (const [key, removal] of this.gone)
-      if (removal.version <= oldestVersion) this.gone.delete(key);
+    deleteWhere(this.gone, (removal) => removal.version <= oldestVersion);
   }
 
   private isFor(audience: Audience, source: object): boolean {

@@ -1,6 +1,7 @@
 // Helpers that compare and join byte arrays, and convert them to and from text.
 
 import { type BytesCoder, base64urlnopad, hex } from "@scure/base";
+import { tryOrUndefined } from "../result.ts";
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder("utf-8", { fatal: true });
@@ -11,11 +12,7 @@ export function utf8(text: string): Uint8Array {
 
 /** Decodes UTF-8. Returns undefined for invalid bytes. */
 export function fromUtf8(bytes: Uint8Array): string | undefined {
-  try {
-    return decoder.decode(bytes);
-  } catch {
-    return undefined;
-  }
+  return tryOrUndefined(() => decoder.decode(bytes));
 }
 
 /** Truncates a text to at most `bytesMax` bytes of UTF-8, without splitting a character. */
@@ -68,9 +65,5 @@ export function fromBase64url(text: string): Uint8Array | undefined {
 
 /** Decodes an untrusted text. Returns undefined if it is invalid. */
 export function tryDecode(coder: BytesCoder, text: string): Uint8Array | undefined {
-  try {
-    return coder.decode(text);
-  } catch {
-    return undefined;
-  }
+  return tryOrUndefined(() => coder.decode(text));
 }

@@ -1,6 +1,7 @@
 // Formats numbers, times and dates for the reader's language and locale. The dashboard, commands,
 // chat answers and alerts all use it.
 
+import { tryOrUndefined } from "../result.ts";
 import { DURATION_PATTERN } from "../time/duration.ts";
 import { HOUR_MS, MINUTE_MS, type Millis } from "../time/time.ts";
 import { LANGUAGE_CODES, LANGUAGE_TAGS, type LanguageCode } from "./languages.ts";
@@ -173,11 +174,7 @@ function formatDate(
  * locale with the machine's own, and throw for a malformed one.
  */
 function findSupportedLocale(locale: string): string | undefined {
-  try {
-    return Intl.NumberFormat.supportedLocalesOf(locale)[0];
-  } catch {
-    return undefined;
-  }
+  return tryOrUndefined(() => Intl.NumberFormat.supportedLocalesOf(locale)[0]);
 }
 
 /** Caches the result of `make`, because creating a formatter takes far longer than using it. */

@@ -39,9 +39,9 @@ function asError(reason: unknown): Error {
 }
 
 /** Waits for `work`, but not for longer than `limitMs`. */
-export function atMost(timers: Timers, limitMs: Millis, work: Promise<void>): Promise<void> {
+export function atMost(timers: Timers, limitMs: Millis, work: Promise<unknown>): Promise<void> {
   return new Promise((resolve, reject) => {
-    const settled = work.then(resolve, reject);
+    const settled = work.then(() => resolve(), reject);
     const cancelTimer = timers.set(limitMs, resolve);
     void settled.finally(cancelTimer);
   });

@@ -23,3 +23,14 @@ export const systemTimers: Timers = {
     return () => clearTimeout(timer);
   },
 };
+
+/** Calls `task` after every `intervalMs`, and returns a function that ends the repetition. */
+export function repeatEvery(timers: Timers, intervalMs: Millis, task: () => void): () => void {
+  const run = () => {
+    // Set the next timer first, so that the task can cancel it, and an error doesn't prevent it.
+    cancel = timers.set(intervalMs, run);
+    task();
+  };
+  let cancel = timers.set(intervalMs, run);
+  return () => cancel();
+}

@@ -2,6 +2,7 @@
 // on the time zone of this machine. `wallMs` is always a Unix time in milliseconds.
 
 import { Temporal } from "temporal-polyfill";
+import { getOrCreate } from "../maps.ts";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "./time.ts";
 
 /**
@@ -88,13 +89,10 @@ function cachedOffsetMs(zone: string, wallMs: Millis): Millis {
   if (cached.zone !== zone) cached = { zone, offsets: new Map() };
   const { offsets } = cached;
   const quarter = Math.floor(wallMs / QUARTER_MS);
-  let offset = offsets.get(quarter);
-  if (offset === undefined) {
-    offset = lookUpOffsetMs(zone, quarter * QUARTER_MS) ?? 0;
+  return getOrCreate(offsets, quarter, () => {
     if (offsets.size >= OFFSETS_MAX) offsets.clear();
-    offsets.set(quarter, offset);
-  }
-  return offset;
+    return lookUpOffsetMs(zone, quarter * QUARTER_MS) ?? 0;
+  });
 }
 
 /** Whether the clocks of two zones differ in winter or in summer. Unknown zones never differ. */

@@ -3,7 +3,7 @@
 
 import type { Log } from "#base/log";
 import { type Clock, type Millis, SECOND_MS } from "#base/time/time";
-import type { Timers } from "#base/time/timers";
+import { repeatEvery, type Timers } from "#base/time/timers";
 import { type Supervisor, statusOf } from "./systemd.ts";
 
 /**
@@ -98,7 +98,7 @@ export class Watchdog {
 
     this.state = "running";
     this.scheduleBeat();
-    this.scheduleReport();
+    this.cancelReport = repeatEvery(this.parts.timers, this.periodMs, () => void this.report());
   }
 
   stop(): void {
@@ -113,13 +113,6 @@ export class Watchdog {
     this.cancelBeat = timers.set(this.beatMs, () => {
       this.lagMs = this.worstLagMs();
       this.scheduleBeat();
-    });
-  }
-
-  private scheduleReport(): void {
-    this.cancelReport = this.parts.timers.set(this.periodMs, () => {
-      this.scheduleReport();
-      void this.report();
     });
   }
 

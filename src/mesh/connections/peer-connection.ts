@@ -2,7 +2,7 @@
 // exchange a "hello" message, which proves that they belong to the same mesh. After that, the
 // connection carries frames, which are the encoded messages of the overlay.
 
-import { err, type Result } from "#base/result";
+import { err, type Result, tryOrUndefined } from "#base/result";
 import {
   type ConnectionFailure,
   type ConnectionIdentity,
@@ -144,10 +144,7 @@ export class PeerConnection {
 
   private checkHello(bytes: Uint8Array): Result<PeerHello, ConnectionFailure> {
     if (bytes.length > HELLO_BYTES_MAX) return err("bad-hello");
-    try {
-      return this.identity.checkHello(this.info.peer, bytes);
-    } catch {
-      return err("bad-hello");
-    }
+    const checked = tryOrUndefined(() => this.identity.checkHello(this.info.peer, bytes));
+    return checked ?? err("bad-hello");
   }
 }

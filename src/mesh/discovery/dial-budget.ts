@@ -6,6 +6,7 @@
 // hinted addresses that aren't confirmed yet.
 
 import { type Address, type NodeId, splitAddress } from "#base/id";
+import { deleteWhere } from "#base/maps";
 import { setNewest } from "#base/set-newest";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { Peer } from "../protocol/overlay/messages.ts";
@@ -139,9 +140,7 @@ export class DialBudget {
    */
   private claimSlot(place: string, id: NodeId, max: number, nowMs: Millis): boolean {
     const nodes = this.unconfirmed.get(place) ?? new Map<NodeId, Millis>();
-    for (const [node, firstMs] of nodes) {
-      if (nowMs - firstMs >= UNCONFIRMED_MS) nodes.delete(node);
-    }
+    deleteWhere(nodes, (firstMs) => nowMs - firstMs >= UNCONFIRMED_MS);
     if (nodes.has(id)) return true;
     if (nodes.size >= max) return false;
     setNewest(this.unconfirmed, place, nodes.set(id, nowMs), PLACES_MAX);

@@ -8,6 +8,7 @@
 
 import { Counters } from "#base/counters";
 import { splitAddress } from "#base/id";
+import { deleteWhere } from "#base/maps";
 import { jittered } from "#base/random";
 import type { Runtime } from "#base/runtime";
 import { pause } from "#base/time/deadline";
@@ -215,9 +216,7 @@ export class DnsSd implements Discovery {
 
   private otherMeshes(): readonly OtherMesh[] {
     const nowMs = this.options.clock.monotonicMs();
-    for (const [tag, { heardMs }] of this.others) {
-      if (nowMs - heardMs > OTHER_MS_MAX) this.others.delete(tag);
-    }
+    deleteWhere(this.others, ({ heardMs }) => nowMs - heardMs > OTHER_MS_MAX);
     return [...this.others.values()].map(({ tag, address, claim }) => ({ tag, address, claim }));
   }
 
@@ -379,9 +378,7 @@ export class DnsSd implements Discovery {
     for (const node of found.nodes) {
       if (node.id === announcement.id) continue;
       // If a Pi has moved to this office, its address no longer represents its former office.
-      for (const [tag, { address }] of this.others) {
-        if (address !== undefined && node.addresses.includes(address)) this.others.delete(tag);
-      }
+      deleteWhere(this.others, ({ address }) => node.addresses.some((own) => own === address));
       const hint = this.cache.add(segment.key, node, clock.monotonicMs());
       if (hint !== undefined) this.emit(hint);
     }

@@ -3,6 +3,7 @@
 
 import { cutToBytes } from "#base/bytes/bytes";
 import { groupBy } from "#base/group-by";
+import { deleteWhere } from "#base/maps";
 import { isOfType } from "#base/problems/fault";
 import { inOrder, isFor } from "#base/problems/order";
 import type { Problem } from "#base/problems/problem";
@@ -68,9 +69,7 @@ export class Causes {
     for (const { id } of problems) {
       sightings.set(id, { firstMs: sightings.get(id)?.firstMs ?? nowMs, lastMs: nowMs });
     }
-    for (const [id, { lastMs }] of sightings) {
-      if (nowMs - lastMs > MINUTE_MS) sightings.delete(id);
-    }
+    deleteWhere(sightings, ({ lastMs }) => nowMs - lastMs > MINUTE_MS);
   }
 }
 

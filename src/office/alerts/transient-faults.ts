@@ -4,6 +4,7 @@
 // - Most problems have no start time, so `lasting` adds up the time between its calls ("polls").
 // - A room's problems, such as stale values, have a start time, which `lastingInRooms` uses.
 
+import { deleteWhere } from "#base/maps";
 import { isOfType } from "#base/problems/fault";
 import type { Problem } from "#base/problems/problem";
 import { rulesOf, TRANSIENT_MS } from "#base/problems/problem-types";
@@ -41,9 +42,7 @@ export class TransientFaults {
   /** Records the current problems, and returns those to list. Call this every few seconds. */
   lasting(found: readonly Problem[], nowMs: Millis): readonly Problem[] {
     // Forget the problems that the last poll didn't find, once they have been gone for `GAP_MS`.
-    for (const [key, { seenMs }] of this.timings) {
-      if (seenMs < this.lastPollMs && nowMs - seenMs > GAP_MS) this.timings.delete(key);
-    }
+    deleteWhere(this.timings, ({ seenMs }) => seenMs < this.lastPollMs && nowMs - seenMs > GAP_MS);
 
     const idsToList = new Set(
       found.filter((problem) => this.updateTiming(problem, nowMs)).map(({ id }) => id),
@@ -64,9 +63,7 @@ export class TransientFaults {
     nowMs: Millis,
   ): readonly Problem[] {
     const { listedInRooms } = this;
-    for (const [id, listedMs] of listedInRooms) {
-      if (nowMs - listedMs > GAP_MS) listedInRooms.delete(id);
-    }
+    deleteWhere(listedInRooms, (listedMs) => nowMs - listedMs > GAP_MS);
 
     const causes = new Set(listed.map(({ id }) => id));
     this.heldBack.clear();

@@ -7,6 +7,7 @@
 // A "run" lasts from one start of this process to its end. `quietMs` is the time since the last
 // passage.
 
+import { getOrCreate } from "#base/maps";
 import { limitFault } from "#base/problems/fault";
 import type { Passage } from "#base/readings/passage";
 import type { Reading } from "#base/readings/reading";
@@ -155,13 +156,10 @@ export class DoorCounter implements Service {
 
   private tallyOf(door: Door): Tally {
     const key = passagesTable.entryKey(door);
-    const known = this.tallies.get(key);
-    if (known !== undefined) return known;
-
-    const former = passagesTable.get(this.context.replica, this.context.self, door) ?? NOBODY;
-    const tally: Tally = { former, counted: NOBODY, state: "carried" };
-    this.tallies.set(key, tally);
-    return tally;
+    return getOrCreate(this.tallies, key, (): Tally => {
+      const former = passagesTable.get(this.context.replica, this.context.self, door) ?? NOBODY;
+      return { former, counted: NOBODY, state: "carried" };
+    });
   }
 
   private resetCounts(): void {

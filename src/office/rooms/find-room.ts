@@ -4,6 +4,7 @@
 // have the same name.
 
 import { groupBy } from "#base/group-by";
+import { getOrCreate } from "#base/maps";
 import { oncePer } from "#base/once-per";
 import { editDistance } from "#base/text/edit-distance";
 import { roomKey } from "#base/text/room-name";
@@ -187,11 +188,8 @@ export class RoomFinder {
 
     // Cache the distances, because many names begin with the same words.
     const distances = new Map<string, number>();
-    const editsTo = (prefix: string) => {
-      const edits = distances.get(prefix) ?? editDistance(text, prefix);
-      distances.set(prefix, edits);
-      return edits;
-    };
+    const editsTo = (prefix: string) =>
+      getOrCreate(distances, prefix, () => editDistance(text, prefix));
 
     for (const name of this.names) {
       // Only compare the prefixes that have at least as many words as the text, and a similar

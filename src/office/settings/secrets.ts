@@ -2,6 +2,7 @@
 // unencrypted, because any Pi may have to use it, but it is never shown. It is also tied to the
 // host that it was entered for, so that changing an address can't send it somewhere else.
 
+import { tryOrUndefined } from "#base/result";
 import { SECRET_NAME, secretHint } from "#base/settings/values";
 
 /** Whether the value of a key is a secret, or a URL that can contain one. */
@@ -50,12 +51,8 @@ function mailServerOf(server: unknown, encryption: unknown): string {
 
 /** Returns the protocol, host and port of a URL, or "" if it is invalid. */
 function hostOf(url: unknown): string {
-  try {
-    const { protocol, host } = new URL(String(url));
-    return `${protocol}//${host}`;
-  } catch {
-    return "";
-  }
+  const parsed = tryOrUndefined(() => new URL(String(url)));
+  return parsed === undefined ? "" : `${parsed.protocol}//${parsed.host}`;
 }
 
 function nameOf(key: string): string {

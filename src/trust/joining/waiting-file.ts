@@ -4,6 +4,7 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { textOrEmpty } from "#base/optional-file";
+import { tryOrUndefined } from "#base/result";
 
 /** The file contains the process id, a space, and the status line. */
 const WAITING_FILE = "waiting";
@@ -27,10 +28,7 @@ export function endWaiting(dataDir: string): void {
 export function waitingLine(dataDir: string): string | undefined {
   // The file's text is, for example, "812 Looking for an office on this network".
   const [, pid, line] = /^([1-9]\d*) (.+)$/s.exec(textOrEmpty(join(dataDir, WAITING_FILE))) ?? [];
-  try {
-    // A killed process leaves its file behind. Signal 0 only tests whether the process exists.
-    return pid !== undefined && process.kill(Number(pid), 0) ? line : undefined;
-  } catch {
-    return undefined;
-  }
+  // A killed process leaves its file behind. Signal 0 only tests whether the process exists.
+  const isRunning = pid !== undefined && tryOrUndefined(() => process.kill(Number(pid), 0));
+  return isRunning ? line : undefined;
 }

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { equalBytes } from "#base/bytes/bytes";
 import { textOrEmpty } from "#base/optional-file";
-import { err, ok, type Result } from "#base/result";
+import { err, ok, type Result, tryOrUndefined } from "#base/result";
 import { type Identity, rawPublicKey, writeSecret } from "./identity.ts";
 
 const CERTIFICATE_FILE = "identity.crt";
@@ -57,11 +57,8 @@ export async function mintCertificates(
 }
 
 function matchesKey(pem: string, identity: Identity): boolean {
-  try {
-    return equalBytes(rawPublicKey(new X509Certificate(pem).publicKey), identity.publicKey);
-  } catch {
-    return false;
-  }
+  const key = tryOrUndefined(() => rawPublicKey(new X509Certificate(pem).publicKey));
+  return key !== undefined && equalBytes(key, identity.publicKey);
 }
 
 /** Runs the script in a separate process, and returns one certificate for each key, as PEM text. */

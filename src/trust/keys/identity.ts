@@ -24,7 +24,7 @@ import {
 } from "node:fs";
 import { dirname, join } from "node:path";
 import { keyOfNodeId, type NodeId, nodeIdOfKey } from "#base/id";
-import { err, ok, type Result } from "#base/result";
+import { err, ok, type Result, tryOrUndefined } from "#base/result";
 import { SEED_BYTES, type Signer } from "#base/signer";
 
 /** An Ed25519 key pair. Its public key is the node's identity. */
@@ -53,12 +53,8 @@ export function identityOfSeed(seed: Uint8Array): Identity {
 }
 
 export function identityFromPem(pem: string): Result<Identity> {
-  let key: KeyObject;
-  try {
-    key = createPrivateKey(pem);
-  } catch {
-    return err("the file contains no private key");
-  }
+  const key = tryOrUndefined(() => createPrivateKey(pem));
+  if (key === undefined) return err("the file contains no private key");
   if (key.asymmetricKeyType !== "ed25519") return err("the file doesn't contain an Ed25519 key");
   return ok(identityOf(key, pem));
 }

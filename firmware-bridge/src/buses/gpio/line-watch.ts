@@ -5,6 +5,7 @@ import type { Diagnosis } from "#base/problems/diagnosis";
 import { diagnosisOfError } from "#base/problems/fault-error";
 import { jittered } from "#base/random";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { repeatEvery } from "#base/time/timers";
 import { HealthWatch } from "../../sensors/health-watch.ts";
 import {
   PORT_PATIENCE_MS,
@@ -105,21 +106,13 @@ export class LineWatch {
       this.cancelTimer = this.deps.timers.set(PORT_STEADY_MS, () => {
         this.retryMs = RETRY_MS_MIN;
         this.healthWatch.works();
+        // Without a new read, a missed or misread change would last until the next change.
         if (line.reread === undefined) this.reopenLater(line);
-        else this.rereadRegularly(line);
+        else this.cancelTimer = repeatEvery(this.deps.timers, REREAD_MS, () => line.reread?.());
       });
     } catch (error) {
       this.fail(diagnosisOfError(error));
     }
-  }
-
-  /** Without this, a missed or misread change would last until the next change. */
-  private rereadRegularly(line: GpioLine): void {
-    this.cancelTimer = this.deps.timers.set(REREAD_MS, () => {
-      // Set the next timer first, so that a failed read cancels it.
-      this.rereadRegularly(line);
-      line.reread?.();
-    });
   }
 
   /** Reopens the line later to read its level again, in case a change was missed. */

@@ -1,6 +1,7 @@
 // Implements `SensorFiles` for this machine, with timeouts and a limit on concurrent reads.
 
 import { readdir, readFile, realpath } from "node:fs/promises";
+import { getOrCreate } from "#base/maps";
 import { diagnose } from "#base/problems/diagnoses";
 import { withDeadline } from "#base/time/deadline";
 import { SECOND_MS } from "#base/time/time";
@@ -50,13 +51,8 @@ export class LinuxFiles implements SensorFiles {
   }
 
   read(path: string): Promise<string> {
-    const known = this.pendingReads.get(path);
-    if (known !== undefined) return known;
-
     const forget = () => this.pendingReads.delete(path);
-    const text = this.start(path, forget);
-    this.pendingReads.set(path, text);
-    return text;
+    return getOrCreate(this.pendingReads, path, () => this.start(path, forget));
   }
 
   /** Starts a read. Calls `forget` once the kernel responds, even if that is after the timeout. */

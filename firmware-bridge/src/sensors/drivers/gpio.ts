@@ -2,6 +2,7 @@
 
 import type { Reading } from "#base/readings/reading";
 import type { Millis } from "#base/time/time";
+import { repeatEvery } from "#base/time/timers";
 import { type LineDeps, LineWatch } from "../../buses/gpio/line-watch.ts";
 import type { LineRequest } from "../../buses/gpio/port.ts";
 import { createFilterChain, type FilterChain } from "../filters/filters.ts";
@@ -48,11 +49,9 @@ export class GpioDriver implements Sensor {
 
     // Repeat the value while the pin can be read, so that the sensor's filters can tell an
     // unchanged value from a failed sensor.
-    const repeat = () => {
-      this.cancelInterval = this.deps.timers.set(this.config.updateIntervalMs, repeat);
+    this.cancelInterval = repeatEvery(this.deps.timers, this.config.updateIntervalMs, () => {
       if (this.line.isOpen) this.report(this.last);
-    };
-    this.cancelInterval = this.deps.timers.set(this.config.updateIntervalMs, repeat);
+    });
   }
 
   health(): SensorHealth {

@@ -1,6 +1,7 @@
 // Turns the bytes of a file into rows of cells, one chunk at a time.
 
 import { parse } from "csv-parse/sync";
+import { tryOrUndefined } from "../../result.ts";
 import { UnreadableFile } from "./reasons.ts";
 
 /** The number of lines from which the separator is detected, and the smallest size of a batch. */
@@ -161,9 +162,6 @@ function parseQuoted(lines: readonly string[], delimiter: string): string[][] {
 }
 
 function tryParse(text: string, delimiter: string): string[][] {
-  try {
-    return parse(text, { delimiter, trim: true, relax_quotes: true, relax_column_count: true });
-  } catch {
-    return [];
-  }
+  const options = { delimiter, trim: true, relax_quotes: true, relax_column_count: true };
+  return tryOrUndefined(() => parse(text, options)) ?? [];
 }

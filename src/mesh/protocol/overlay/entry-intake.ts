@@ -15,6 +15,7 @@
 
 import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
+import { getOrCreate } from "#base/maps";
 import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { TokenBucket } from "#base/token-bucket";
 import type { Entry } from "../replica/entry.ts";
@@ -446,15 +447,11 @@ class OriginBudgets {
   }
 
   private budgetOf(origin: NodeId): Budget {
-    const known = this.budgets.get(origin);
-    if (known !== undefined) return known;
-    const budget = {
+    return getOrCreate(this.budgets, origin, () => ({
       entries: new TokenBucket(ORIGIN_ENTRIES_PER_SECOND, ORIGIN_ENTRIES_BURST),
       bytes: new TokenBucket(ORIGIN_BYTES_PER_SECOND, ORIGIN_BYTES_BURST),
       deferredMs: Number.NEGATIVE_INFINITY,
-    };
-    this.budgets.set(origin, budget);
-    return budget;
+    }));
   }
 
   /** Frees memory by deleting budgets that have refilled, because they are the same as new ones. */

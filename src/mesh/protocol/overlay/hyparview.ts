@@ -11,6 +11,7 @@
 // - A probe is an attempt to reach a node that we don't hear from, in order to heal a partition.
 
 import type { Address, NodeId } from "#base/id";
+import { deleteWhere } from "#base/maps";
 import { jittered, type Random } from "#base/random";
 import type { Millis } from "#base/time/time";
 import { TokenBucket } from "#base/token-bucket";
@@ -351,9 +352,7 @@ export class Hyparview {
   /** Expires unanswered requests, looks for more neighbours and closes idle connections. */
   private maintain(nowMs: Millis, silentNodes: () => readonly NodeId[]): void {
     this.maintainAtMs = nowMs + jittered(this.random, this.parameters.maintenanceMs, LEEWAY);
-    for (const [id, { sinceMs }] of [...this.requests]) {
-      if (sinceMs + this.parameters.requestMs <= nowMs) this.requests.delete(id);
-    }
+    deleteWhere(this.requests, ({ sinceMs }) => sinceMs + this.parameters.requestMs <= nowMs);
 
     this.fill(nowMs);
     this.probe(nowMs, silentNodes);

@@ -9,6 +9,7 @@
 // between an entry's announcement and its arrival.
 
 import type { NodeId } from "#base/id";
+import { getOrCreate } from "#base/maps";
 import { jittered, type Random } from "#base/random";
 import { setNewest } from "#base/set-newest";
 import { type Millis, SECOND_MS } from "#base/time/time";
@@ -120,9 +121,7 @@ export class Plumtree {
     const nextRound = Math.min(round + 1, ROUND_MAX);
     for (const peer of this.eager) {
       if (peer === from) continue;
-      const broadcasts = this.pushes.get(peer) ?? [];
-      broadcasts.push({ entry, round: nextRound });
-      this.pushes.set(peer, broadcasts);
+      getOrCreate(this.pushes, peer, () => []).push({ entry, round: nextRound });
     }
 
     const announcement = { origin, dot, round: nextRound };

@@ -5,6 +5,7 @@
 // new incarnation takes over (merges) the entries of earlier ones. See `incarnation-start.ts`.
 
 import * as v from "valibot";
+import { parseJson } from "#base/text/json";
 import { NO_DOT } from "./entry.ts";
 
 const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
@@ -33,10 +34,9 @@ const coverageSchema = v.object({
 
 /** Parses a stored coverage. Returns an empty coverage if the text is corrupt. */
 export function parseCoverage(text: string): v.InferOutput<typeof coverageSchema> {
-  try {
-    return v.parse(coverageSchema, JSON.parse(text));
-  } catch {
-    // `NO_DOT` is the position before the first write.
-    return { current: 0, floor: NO_DOT, merged: [], incarnations: [] };
-  }
+  const parsed = v.safeParse(coverageSchema, parseJson(text));
+  if (parsed.success) return parsed.output;
+
+  // `NO_DOT` is the position before the first write.
+  return { current: 0, floor: NO_DOT, merged: [], incarnations: [] };
 }

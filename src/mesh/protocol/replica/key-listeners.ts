@@ -1,5 +1,6 @@
 // Dispatches the replica's change notifications, which tables use to invalidate their caches.
 
+import { getOrCreate } from "#base/maps";
 import { tableNameOf } from "./keys-by-table.ts";
 
 /** A set of entry keys to watch, such as the keys that affect the rows of a table. */
@@ -42,13 +43,10 @@ export class KeyListeners {
   }
 
   private ofTable(name: string): readonly KeyListener[] {
-    const known = this.byTable.get(name);
-    if (known !== undefined) return known;
-
-    if (this.byTable.size >= NAMES_MAX) this.byTable.clear();
-    const found = this.all.filter((subscriber) => watches(subscriber, name));
-    this.byTable.set(name, found);
-    return found;
+    return getOrCreate(this.byTable, name, () => {
+      if (this.byTable.size >= NAMES_MAX) this.byTable.clear();
+      return this.all.filter((subscriber) => watches(subscriber, name));
+    });
   }
 }
 

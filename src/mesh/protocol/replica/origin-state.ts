@@ -16,6 +16,7 @@
 
 import { compareBytes } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
+import { getOrCreate } from "#base/maps";
 import type { Millis } from "#base/time/time";
 import { parseCoverage } from "./coverage.ts";
 import { compareDots, compareWrites, type Dot, type Entry, NO_DOT, writeOf } from "./entry.ts";
@@ -425,12 +426,7 @@ export class OriginState {
   }
 
   private stateOf(incarnation: number): IncarnationState {
-    let state = this.incarnations.get(incarnation);
-    if (state === undefined) {
-      state = newIncarnation(new Intervals());
-      this.incarnations.set(incarnation, state);
-    }
-    return state;
+    return getOrCreate(this.incarnations, incarnation, () => newIncarnation(new Intervals()));
   }
 
   /**

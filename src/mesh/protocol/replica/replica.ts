@@ -11,6 +11,7 @@
 
 import { concatBytes, equalBytes, utf8 } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
+import { getOrCreate } from "#base/maps";
 import { HybridClock, type Stamp } from "#base/time/hlc";
 import type { Millis } from "#base/time/time";
 import type { Dot, Entry } from "./entry.ts";
@@ -298,15 +299,13 @@ export class Replica {
    * nodes with the same entries can therefore hide different ones.
    */
   originDigest(origin: NodeId): Uint8Array {
-    const known = this.digests.get(origin);
-    if (known !== undefined) return known;
-    const state = this.states.get(origin);
-    const rows = state?.rows;
-    const bodies = [...(rows?.keys() ?? [])].sort().map((row) => this.hashOf(rows?.get(row)));
-    const hidden = (state?.hiddenRows() ?? []).map((row) => this.ports.hash(utf8(row)));
-    const digest = this.ports.hash(concatBytes([utf8(origin), ...bodies, ...hidden]));
-    this.digests.set(origin, digest);
-    return digest;
+    return getOrCreate(this.digests, origin, () => {
+      const state = this.states.get(origin);
+      const rows = state?.rows;
+      const bodies = [...(rows?.keys() ?? [])].sort().map((row) => this.hashOf(rows?.get(row)));
+      const hidden = (state?.hiddenRows() ?? []).map((row) => this.ports.hash(utf8(row)));
+      return this.ports.hash(concatBytes([utf8(origin), ...bodies, ...hidden]));
+    });
   }
 
   /**
@@ -404,8 +403,7 @@ export class Replica {
     const { origin } = state;
     this.digests.delete(origin);
     this.wholeDigest = undefined;
-    const rows = this.changes.get(origin) ?? new Set();
-    this.changes.set(origin, rows);
+    const rows = getOrCreate(this.changes, origin, () => new Set<string>());
     if (row !== undefined) rows.add(row);
     for (const removedRow of state.takeRemovedRows()) rows.add(removedRow);
   }

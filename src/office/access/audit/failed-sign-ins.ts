@@ -2,6 +2,7 @@
 // single audit event, which is updated as more arrive. Anyone can cause these events, so their
 // writes are rate-limited, and the counts lag behind during a flood.
 
+import { deleteWhere, getOrCreate } from "#base/maps";
 import type { Service } from "#base/service";
 import { HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
 import { TokenBucket } from "#base/token-bucket";
@@ -56,17 +57,13 @@ export class FailedSignIns implements Service {
   count({ address: from = "127.0.0.1" }: RequestSender, name: string | undefined): void {
     const { context, summaries } = this;
     const last = { wallMs: officeNowMs(context), monotonicMs: context.clock.monotonicMs() };
-    for (const [address, summary] of summaries) {
-      if (last.monotonicMs - summary.last.monotonicMs > QUIET_MS) summaries.delete(address);
-    }
+    deleteWhere(summaries, (summary) => last.monotonicMs - summary.last.monotonicMs > QUIET_MS);
 
     const address = summaries.has(from) || summaries.size < ADDRESSES_MAX ? from : undefined;
-    const summary = summaries.get(address) ?? { address, attempts: 0, name, last };
+    const summary = getOrCreate(summaries, address, () => ({ address, attempts: 0, name, last }));
     summary.attempts += 1;
     summary.last = last;
     if (summary.name !== name) summary.name = undefined;
-
-    summaries.set(address, summary);
     this.unsaved.add(summary);
     this.saveWithinLimit();
   }

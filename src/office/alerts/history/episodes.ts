@@ -4,6 +4,7 @@
 
 import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
+import { getOrCreate } from "#base/maps";
 import { oncePer } from "#base/once-per";
 import type { Severity } from "#base/problems/order";
 import { type Problem, problemOf } from "#base/problems/problem";
@@ -77,9 +78,7 @@ export const openEpisodes = ofTables([episodeTable], (replica): ReadonlyMap<stri
     const alert = readAlert(row.value);
     if (!alert) continue;
 
-    const episode = open.get(id) ?? { alert, startMs, rows: [] };
-    episode.rows.push(row);
-    open.set(id, episode);
+    getOrCreate(open, id, () => ({ alert, startMs, rows: [] })).rows.push(row);
   }
   return open;
 });

@@ -9,6 +9,7 @@ import ICAL from "ical.js";
 import { findIana } from "windows-iana";
 import { cutToBytes } from "#base/bytes/bytes";
 import { groupBy } from "#base/group-by";
+import { getOrCreate } from "#base/maps";
 import { visibleText } from "#base/text/visible-text";
 import { DAY_MS, type Millis, SECOND_MS, WALL_MS_MAX } from "#base/time/time";
 import { isZone, localDate } from "#base/time/week";
@@ -137,11 +138,7 @@ function createZoneFinder(bytes: string, officeZone: string): ZoneFinder {
     };
   };
 
-  return (tzid) => {
-    const zone = known.get(tzid) ?? find(tzid);
-    known.set(tzid, zone);
-    return zone;
-  };
+  return (tzid) => getOrCreate(known, tzid, () => find(tzid));
 }
 
 /**

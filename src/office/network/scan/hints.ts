@@ -4,6 +4,7 @@
 // DHCP isn't used for hints, because listening on port 67 would keep a DHCP server on the same Pi
 // from starting.
 
+import { deleteWhere } from "#base/maps";
 import { setNewest } from "#base/set-newest";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 
@@ -31,9 +32,7 @@ export class Hints {
 
   /** Returns the addresses to probe, oldest first. */
   due(nowMs: Millis): readonly string[] {
-    for (const [ip, addedMs] of this.waiting) {
-      if (nowMs - addedMs > EXPIRES_MS) this.waiting.delete(ip);
-    }
+    deleteWhere(this.waiting, (addedMs) => nowMs - addedMs > EXPIRES_MS);
     return [...this.waiting.keys()];
   }
 

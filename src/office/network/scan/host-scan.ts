@@ -11,7 +11,7 @@ import type { Diagnosis } from "#base/problems/diagnosis";
 import { type Fault, fault, limitFault } from "#base/problems/fault";
 import { diagnosisOfError } from "#base/problems/fault-error";
 import type { Service } from "#base/service";
-import { messageOf } from "#base/time/deadline";
+import { messageOf, pause } from "#base/time/deadline";
 import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
 import type { Neighbour } from "#firmware-bridge/network/arp-table";
@@ -158,7 +158,7 @@ export class HostScan implements Service {
       return this.listScans().flatMap(({ hosts }) => hosts.holderOf(ip) ?? [])[0];
     };
     if (waitMs > 0 && holder() !== undefined) return holder()?.mac;
-    if (waitMs > 0) await new Promise<void>((resolve) => this.context.timers.set(waitMs, resolve));
+    if (waitMs > 0) await pause(this.context.timers, waitMs);
 
     await this.read();
     return holder()?.mac;

@@ -6,6 +6,7 @@
 
 import { base64 } from "@scure/base";
 import * as v from "valibot";
+import { tryDecode } from "#base/bytes/bytes";
 import { refusal } from "#base/problems/refusals";
 import { newId } from "#base/text/readable-id";
 import { roomParameter } from "#feature/fields";
@@ -113,12 +114,8 @@ export const planOperations: readonly Operation<Rooms>[] = [
 
 /** Decodes a picture from base64. Throws `Refused` if it is malformed, empty or too large. */
 function decodePicture(data: string): Uint8Array {
-  let bytes: Uint8Array;
-  try {
-    bytes = base64.decode(data.replace(/\s/g, ""));
-  } catch {
-    throw new Refused(422, "The picture's data is not valid base64.");
-  }
+  const bytes = tryDecode(base64, data.replace(/\s/g, ""));
+  if (bytes === undefined) throw new Refused(422, "The picture's data is not valid base64.");
 
   if (bytes.length === 0 || bytes.length > PICTURE_BYTES_MAX) {
     throw new Refused(422, refusal("picture-size", { max: PICTURE_BYTES_MAX }));

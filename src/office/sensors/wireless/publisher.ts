@@ -20,6 +20,7 @@
 
 import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
+import { deleteWhere } from "#base/maps";
 import { isSlowKind, KINDS } from "#base/readings/kind";
 import type { Reading } from "#base/readings/reading";
 import { freshMs, wirelessRepeatMs } from "#base/readings/validity";
@@ -135,9 +136,7 @@ export class WirelessPublisher {
       const hasOnlyRemovals =
         served.length < this.listened.size && served.every(({ id }) => this.listened.has(id));
       this.listened = new Map(served.map((device) => [device.id, device]));
-      for (const key of this.heard.keys()) {
-        if (!this.listened.has(deviceOfKey(key))) this.heard.delete(key);
-      }
+      deleteWhere(this.heard, (_, key) => !this.listened.has(deviceOfKey(key)));
       if (served.length === 0 || hasOnlyRemovals) return;
 
       // A sensor may have been added, so look up what all Pis have already published.
