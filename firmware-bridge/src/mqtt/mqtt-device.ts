@@ -8,6 +8,7 @@
 
 import type { BrokerText } from "#base/device-broker";
 import { oncePer } from "#base/once-per";
+import { isSameList } from "#base/same-list";
 import { parseJson } from "#base/text/json";
 import { roomKey } from "#base/text/room-name";
 import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
@@ -38,10 +39,7 @@ export function matchesTopic(filter: string | undefined, topic: string): boolean
 
   const wanted = filter.split("/");
   const levels = topic.split("/");
-  return (
-    levels.length === wanted.length &&
-    wanted.every((level, index) => level === "+" || level === levels[index])
-  );
+  return isSameList(wanted, levels, (pattern, level) => pattern === "+" || pattern === level);
 }
 
 /**

@@ -1,6 +1,8 @@
 // Reads, compares and patches the office's settings as plain JSON. The dashboard, the command line
 // and the Pis share these functions.
 
+import { isSameList } from "../same-list.ts";
+
 export type Values = Readonly<Record<string, unknown>>;
 
 /** The names of settings that always hold a secret. */
@@ -28,11 +30,7 @@ export function valueAt(values: unknown, path: readonly string[]): unknown {
 
 /** Whether two JSON values are equal, whatever the order of their keys. */
 export function isSameJson(left: unknown, right: unknown): boolean {
-  if (Array.isArray(left) && Array.isArray(right)) {
-    return (
-      left.length === right.length && left.every((item, index) => isSameJson(item, right[index]))
-    );
-  }
+  if (Array.isArray(left) && Array.isArray(right)) return isSameList(left, right, isSameJson);
   if (!isMapping(left) || !isMapping(right)) return left === right;
 
   return Object.keys({ ...left, ...right }).every((key) => isSameJson(left[key], right[key]));

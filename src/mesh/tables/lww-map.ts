@@ -20,6 +20,7 @@ import type { Change } from "#base/change";
 import type { NodeId } from "#base/id";
 import { oncePer } from "#base/once-per";
 import { err, ok, type Result } from "#base/result";
+import { isSameList } from "#base/same-list";
 import type { WriteRefusal } from "#base/service";
 import { type InputMistake, mistakeLine, mistakeOf, reason } from "#base/settings/mistake";
 import { valueAt } from "#base/settings/values";
@@ -592,13 +593,11 @@ function hasSameWrites<K, V>(
   writes: readonly ValidWrite<K, V>[],
   others: readonly ValidWrite<K, V>[],
 ): boolean {
-  const isSame = ({ publicWrite, value }: ValidWrite<K, V>, other: ValidWrite<K, V> | undefined) =>
-    publicWrite.id === other?.publicWrite.id &&
+  const isSame = ({ publicWrite, value }: ValidWrite<K, V>, other: ValidWrite<K, V>) =>
+    publicWrite.id === other.publicWrite.id &&
     publicWrite.by === other.publicWrite.by &&
     value === other.value;
-  return (
-    writes.length === others.length && writes.every((write, index) => isSame(write, others[index]))
-  );
+  return isSameList(writes, others, isSame);
 }
 
 function invalid(

@@ -6,6 +6,7 @@
 
 import { getOrCreate } from "#base/maps";
 import { isHistoryKind, type Kind } from "#base/readings/kind";
+import { isSameList } from "#base/same-list";
 import { type Millis, SECOND_MS } from "#base/time/time";
 import type { HeldEntry, OriginState } from "#mesh/protocol/replica/origin-state";
 import type { Replica } from "#mesh/protocol/replica/replica";
@@ -114,10 +115,7 @@ export class SampleIndex {
       return sample;
     });
 
-    const isSame =
-      samples.length === before.length &&
-      samples.every((sample, index) => sample === before[index]);
-    if (isSame) return before;
+    if (isSameList(samples, before)) return before;
 
     this.cached = undefined;
     return samples;

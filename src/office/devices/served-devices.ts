@@ -8,6 +8,7 @@
 import type { NodeId } from "#base/id";
 import { type Fault, fault } from "#base/problems/fault";
 import { deviceFault } from "#base/problems/fault-error";
+import { isSameList } from "#base/same-list";
 import type { Service } from "#base/service";
 import { type Millis, SECOND_MS } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
@@ -191,10 +192,8 @@ export class Devices implements Service {
       listeningPis(device, this.pisOf(device), offline, replica).includes(self),
     );
 
-    const isSameList =
-      before.length === this.assigned.length &&
-      before.every((device, index) => device.id === this.assigned[index]?.id);
-    if (mustNotify || !isSameList) for (const listener of this.listeners) listener();
+    const isUnchanged = isSameList(before, this.assigned, (left, right) => left.id === right.id);
+    if (mustNotify || !isUnchanged) for (const listener of this.listeners) listener();
   }
 
   /** Filters rows by the role of their device. A deleted device counts as a sensor. */

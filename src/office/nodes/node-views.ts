@@ -10,6 +10,7 @@ import type { Address } from "#base/id";
 import { type NodeId, parseAddress } from "#base/id";
 import { oncePer } from "#base/once-per";
 import { isName } from "#base/readings/reading";
+import { isSameList } from "#base/same-list";
 import type { Millis } from "#base/time/time";
 import { compareTexts } from "#mesh/protocol/crdt/lattice";
 import type { OriginState } from "#mesh/protocol/replica/origin-state";
@@ -84,12 +85,7 @@ export function namedNodes(
     ...replica.origins(),
   ];
   const cached = namedNodesCache.get(replica);
-  if (
-    cached?.basis.length === basis.length &&
-    basis.every((item, index) => item === cached.basis[index])
-  ) {
-    return cached.nodes;
-  }
+  if (cached && isSameList(basis, cached.basis)) return cached.nodes;
 
   const names = nodeNames(replica, silent, arrivals);
   const nodes = [...replica.origins()].map((node) => {

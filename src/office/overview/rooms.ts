@@ -3,6 +3,7 @@
 // and the readings outside its comfort range.
 
 import { isSlowKind } from "#base/readings/kind";
+import { isSameList } from "#base/same-list";
 import type { FeatureContext } from "#feature/feature";
 import { calendarsFeature } from "../calendars/feature.ts";
 import { roomsFeature } from "../rooms/feature.ts";
@@ -73,8 +74,7 @@ function hasFacts(room: FullRoomView, facts: LaterRoomFacts): boolean {
 
 /** Lists are compared item by item, and objects by identity. */
 function isSameFact(left: unknown, right: unknown): boolean {
-  if (!Array.isArray(left) || !Array.isArray(right)) return left === right;
-  return left.length === right.length && left.every((item, index) => item === right[index]);
+  return Array.isArray(left) && Array.isArray(right) ? isSameList(left, right) : left === right;
 }
 
 /**

@@ -12,6 +12,7 @@ import { groupBy } from "#base/group-by";
 import { oncePer } from "#base/once-per";
 import type { Kind } from "#base/readings/kind";
 import { isName } from "#base/readings/reading";
+import { isSameList } from "#base/same-list";
 import type { Millis } from "#base/time/time";
 import type { OriginState } from "#mesh/protocol/replica/origin-state";
 import type { Replica } from "#mesh/protocol/replica/replica";
@@ -133,7 +134,7 @@ export class CurrentRooms {
     const layout = this.index.layout();
     const tables = [statedRooms(replica), recordedRooms(replica), pushedPis(replica)];
     const inputs = [layout, targets, details, ...tables];
-    if (this.directory && isSame(inputs, this.directory.inputs)) return this.directory.rooms;
+    if (this.directory && isSameList(inputs, this.directory.inputs)) return this.directory.rooms;
 
     const keys = this.findKeys(layout, targets);
     for (const room of this.rooms.keys()) if (!keys.has(room)) this.rooms.delete(room);
@@ -219,7 +220,7 @@ export class CurrentRooms {
     const nodes = namedNodes(replica, now.self, now.nowMs, now.arrivals);
 
     const sources = [nodes, layout.devices, reportingMarker(replica), startOfClock(now)];
-    if (!isSame(sources, this.sources)) this.sources = sources;
+    if (!isSameList(sources, this.sources)) this.sources = sources;
 
     return { now, layout, nodes: nodesByState(nodes), folds: doorFolds(replica, now.nowMs) };
   }
@@ -236,7 +237,7 @@ export class CurrentRooms {
     const doors = fold && this.doorInput(fold, now);
     const inputs = [rules, details, label, halfLifeMs, doors, ...targets, ...samples];
     const cached = this.rooms.get(room);
-    const isUnchanged = cached !== undefined && isSame(inputs, cached.inputs);
+    const isUnchanged = cached !== undefined && isSameList(inputs, cached.inputs);
     if (isUnchanged && updateAges(cached, nowMs, halfLifeMs)) return cached.view;
 
     const readings = this.readingsOf(samples, request, (other) => other === room);
@@ -290,10 +291,6 @@ export class CurrentRooms {
     }
     return newestFirst(found);
   }
-}
-
-function isSame(inputs: Inputs, others: Inputs): boolean {
-  return inputs.length === others.length && inputs.every((input, index) => input === others[index]);
 }
 
 /**

@@ -6,6 +6,7 @@
 
 import type { Change } from "#base/change";
 import { oncePer } from "#base/once-per";
+import { isSameList } from "#base/same-list";
 import { MINUTE_MS } from "#base/time/time";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { SOMEONE } from "../../network/shared/unnamed-authors.ts";
@@ -57,9 +58,7 @@ export function expireTargets(choices: ThermostatChoices): (stored: AllTargets) 
     lastInputs = { stored, minute };
 
     const next = stored.flatMap((target) => (hasExpired(target) ? restore(target) : [target]));
-    const isSame =
-      next.length === targets.length && next.every((target, index) => target === targets[index]);
-    if (!isSame) targets = next;
+    if (!isSameList(next, targets)) targets = next;
     return targets;
   };
 }
