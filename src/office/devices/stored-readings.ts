@@ -145,6 +145,14 @@ export function writtenAt({ stamp }: Entry, { ageMs, wallMs }: StoredReading): M
   return ageMs > 0 && wallMs !== undefined ? wallMs : Math.max(0, stamp.wallMs - ageMs);
 }
 
+/**
+ * Whether a reading says that a window or door is open. A Pi keeps such a reading when it hands the
+ * sensor over, because a heater would start in the seconds until another Pi has repeated it.
+ */
+export function isOpenContact({ kind, value }: StoredReading): boolean {
+  return kind === "contact" && value === 0;
+}
+
 interface LeakState {
   readonly value: number | boolean;
   readonly changedMs?: Millis | undefined;

@@ -33,6 +33,7 @@ import { countsForRoom } from "../devices/shared/counting.ts";
 import { deviceOfSensor } from "../devices/shared/device-id.ts";
 import {
   compareLeakStates,
+  isOpenContact,
   type StoredReading,
   type StoredSample,
   writtenAt,
@@ -53,10 +54,10 @@ import type {
 } from "./views.ts";
 
 /**
- * A stale reading of an open window only counts up to this age, so that a failed sensor can't keep
- * the heating off for ever.
+ * An open window counts until its reading expires, and at least up to this age, even if its Pi
+ * restarts or fails. After that it is ignored, so that it can't keep the heating off for ever.
  */
-const OPEN_WINDOW_MS_MAX = HOUR_MS;
+const OPEN_WINDOW_MS_MIN = HOUR_MS;
 
 export interface ReadingsContext {
   readonly self: NodeId;
@@ -161,9 +162,10 @@ function gatherFacts(
   if (device && isInNetwork(device) && !isHeardByRadio(device)) {
     // Keep showing an offline Pi's last reading until another Pi has one. It soon becomes stale.
     const isFromOfflinePi = isAbsent && device.role === "sensor";
-    // A Pi that no longer listens to a leak sensor may still have its latest state.
-    const hasLeakState = isWirelessSensor(device) && readings.some(({ kind }) => kind === "leak");
-    isShown = isFromOfflinePi || hasLeakState || reporters().includes(origin);
+    // A Pi that no longer listens to a leak sensor or a window may still have its latest state.
+    const hasState = readings.some((reading) => reading.kind === "leak" || isOpenContact(reading));
+    isShown =
+      isFromOfflinePi || (hasState && isWirelessSensor(device)) || reporters().includes(origin);
   }
 
   const hasFailureReports = deviceFailures(replica).has(id);
@@ -228,18 +230,12 @@ export function roomView(
     targets: targets.filter((target) => target.value !== null),
     cleared: targets.filter((target) => target.value === null),
     motion: motion === undefined || motion.stale ? undefined : motion.value === true,
-    ...(readings.some(isOpenWindow) && { isWindowOpen: true }),
+    ...(readings.some(({ isOpenWindow }) => isOpenWindow) && { isWindowOpen: true }),
     count: occupancy?.count,
     ...(occupancy === undefined ? {} : { occupancy }),
     ...details,
     ...(label !== undefined && { label }),
   };
-}
-
-function isOpenWindow(view: ReadingView): boolean {
-  // A contact sensor reports false while it is open.
-  const isOpen = view.mountedOn === "window" && view.value === false;
-  return isOpen && (!view.stale || unconfirmedMs(view) <= OPEN_WINDOW_MS_MAX);
 }
 
 /** Returns the time since a value was measured, or since a Pi last confirmed it. */
@@ -427,6 +423,9 @@ function readingView(
   const isQuiet = stale && nowMs <= overdueMs && !isUnproven && failedMs === -Infinity;
 
   const mountedOn = kind === "contact" && mountingOf(device);
+  const openUntilMs = Math.max(expiresMs, confirmedMs + OPEN_WINDOW_MS_MIN);
+  const isOpenWindow = mountedOn === "window" && isOpenContact(reading) && nowMs <= openUntilMs;
+
   const view: ReadingView = {
     node: entry.origin,
     sensor: `${name}/${device?.name ?? id}${part}`,
@@ -444,13 +443,14 @@ function readingView(
     ...(isWireless && { channel: reading.key, heldMs }),
     ...(kind === "leak" && { changedMs: reading.changedMs }),
     ...(mountedOn && { mountedOn }),
+    ...(isOpenWindow && { isOpenWindow }),
     ...(stillMs === undefined ? {} : { stillMs }),
     ...(stale && { staleSinceMs: Math.min(Math.max(expiresMs, firstWrittenMs), brokenMs) }),
     ...(isQuiet && { isQuiet }),
   };
 
   // A stale view changes again when its open window stops counting, or its sensor is overdue.
-  const windowIgnoredMs = isOpenWindow(view) ? confirmedMs + OPEN_WINDOW_MS_MAX : Infinity;
+  const windowIgnoredMs = isOpenWindow ? openUntilMs : Infinity;
   const staleUntilMs = Math.min(windowIgnoredMs, isQuiet ? overdueMs : Infinity);
   return { view, untilMs: stale ? staleUntilMs : expiresMs };
 }

@@ -45,6 +45,8 @@ export interface ReadingView {
   readonly changedMs?: Millis | undefined;
   /** Only set for contact sensors. */
   readonly mountedOn?: "window" | "door";
+  /** Set while the reading counts as an open window, which it may still do when it is stale. */
+  readonly isOpenWindow?: true;
   /** The time for which a motion sensor has detected no motion, or undefined if unknown. */
   readonly stillMs?: Millis | undefined;
 }

@@ -21,7 +21,13 @@ import {
 import type { Devices } from "../devices/served-devices.ts";
 import { deviceOfSensor } from "../devices/shared/device-id.ts";
 import type { StoredReading } from "../devices/stored-readings.ts";
-import { lastReadings, storedReading, writeReadings } from "../devices/stored-readings.ts";
+import {
+  isOpenContact,
+  lastReadings,
+  readingsIn,
+  storedReading,
+  writeReadings,
+} from "../devices/stored-readings.ts";
 import { sampleTable } from "../devices/tables.ts";
 import { hasLatestLeakState, stampLeakState } from "./leak-states.ts";
 import type { Sensors } from "./sensors.ts";
@@ -117,7 +123,7 @@ export class ReadingPublisher implements Service {
     rooms.clear();
     for (const { id } of devices.served()) rooms.set(id, devices.roomOf(id));
 
-    for (const { key: sensor } of sampleTable.rowsIn(context.replica.state(context.self))) {
+    for (const { key: sensor, entry } of sampleTable.rowsIn(context.replica.state(context.self))) {
       const id = deviceOfSensor(sensor);
       const room = rooms.get(id);
       if (room === undefined) {
@@ -127,9 +133,10 @@ export class ReadingPublisher implements Service {
         const isGone = formerRooms.has(id) || wasEverAdopted(context.replica, id);
         if (!isGone || isHeardByRadio(allDevices.get(id))) continue;
 
-        // If this entry has a leak sensor's latest state, deleting it would lose that state.
+        // Deleting the entry must not lose a leak sensor's latest state, or an open window.
         const isNeeded =
-          isWirelessSensor(allDevices.get(id)) && hasLatestLeakState(context, sensor);
+          isWirelessSensor(allDevices.get(id)) &&
+          (hasLatestLeakState(context, sensor) || readingsIn(entry).some(isOpenContact));
         if (!isNeeded) sampleTable.delete(context, sensor);
         continue;
       }

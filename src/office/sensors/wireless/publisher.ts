@@ -39,6 +39,7 @@ import { deviceOfSensor } from "../../devices/shared/device-id.ts";
 import {
   agedReadings,
   hasReadings,
+  isOpenContact,
   readingsIn,
   type StoredReading,
   sampleRows,
@@ -471,7 +472,8 @@ export class WirelessPublisher {
       // only listener, because they get the value from this entry.
       const device = officeDevices(replica).get(id);
       const isListener = device && this.devices.pisOf(device).includes(this.context.self);
-      return isFresh && restored !== 1 && (isListener || isHeardByRadio(device));
+      const isShown = isListener || isHeardByRadio(device) || isOpenContact(reading);
+      return isFresh && restored !== 1 && isShown;
     }
     if (newest === undefined || newest.held.entry.origin === this.context.self) return true;
 
