@@ -2,10 +2,12 @@ import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import test, { type TestContext } from "node:test";
+import { isDeepStrictEqual } from "node:util";
 import type { AlertDocument, ResolvedAlertDocument, SilenceDocument } from "#office/alerts/schemas";
 import type { SegmentDocument } from "#office/history/schemas";
 import type { MeshDocument, NodeDocument } from "#office/nodes/schemas";
 import { HttpSink } from "../integrations/integrations-sinks.ts";
+import { noMosquitto } from "../integrations/mosquitto.ts";
 import {
   assertHasYears,
   readOwnYears,
@@ -15,6 +17,8 @@ import {
 import { NodeProcess } from "../support/node-process.ts";
 import { RealOffice } from "../support/real-office.ts";
 import { until } from "../support/until.ts";
+import { HeatedRooms } from "./upgrade/heated-rooms.ts";
+import { addPastReadings, readStoredData } from "./upgrade/stored-data.ts";
 
 const STEP_MS_MAX = 120_000;
 /** A warning is sent within five minutes. */
@@ -205,6 +209,72 @@ test("an upgrade keeps past alerts and silences, and doesn't send the past again
   const announced = ["past-leak", "lasting-leak", "new-leak", "lasting-fault"];
   const expected = announced.flatMap((name) => [`alert ${name}`, `solved ${name}`]);
   assert.deepEqual(listMessages(webhook).sort(), expected.sort());
+});
+
+test("five Pis are updated without losing data, heating beside an open window or missing a leak", {
+  skip: skip || noMosquitto(),
+}, async (t) => {
+  const webhook = new HttpSink();
+  const url = await webhook.start();
+  t.after(() => webhook.stop());
+
+  const { nodes, restartWith } = await startOlderOffice(t, 5);
+  const pi = (index: number) => nodes[index] ?? assert.fail("There is no such Pi.");
+  await pi(0).setOffice({ notifications: { facilities: { to: "webhook", url } } });
+  await pi(0).send("POST", "/v1/rules", { kind: "co2", above: 1_400, say: "Take a break." });
+
+  const rooms = await HeatedRooms.start(t, nodes);
+  const leaks = Object.entries({ "updated-leak": 0, "older-leak": 4 });
+  for (const [name, index] of leaks) {
+    await rooms.addDevice(index, name, { platform: "push", room: name });
+  }
+
+  await addPastReadings(pi(0), OLD_PROGRAM);
+  const before = await readStoredData(pi(0));
+  assert.deepEqual(before.means, [17, 18]);
+  assert.equal(before.imports.length, 2);
+
+  const assertNothingIsLost = async () => {
+    for (const node of nodes) {
+      const isSame = async () => isDeepStrictEqual(await readStoredData(node), before);
+      // Ignore a timeout, because the assertion below fails with a more helpful diff.
+      await until(`${node.plan.name} has all data`, isSame).catch(() => {});
+      assert.deepEqual(await readStoredData(node), before);
+    }
+  };
+  const update = async (index: number) => {
+    await pi(index).end("SIGTERM");
+    await rooms.waitForFailover(index);
+    await restartWith(index, []);
+    await rooms.waitForNormalControl();
+
+    rooms.assertNoUnwantedHeating();
+    await assertNothingIsLost();
+  };
+
+  await assertNothingIsLost();
+  for (const index of [0, 1]) await update(index);
+
+  for (const [sensor, index] of leaks) {
+    await pi(index).send("POST", "/v1/readings", { sensor, kind: "leak", value: true });
+    await until(`${sensor} is reported`, () => listMessages(webhook).includes(`alert ${sensor}`));
+    for (const node of nodes) {
+      const isShown = async () => (await node.text("/v1/alerts")).includes(sensor);
+      await until(`${node.plan.name} shows ${sensor}`, isShown);
+    }
+  }
+
+  // An older Pi has to understand both states of a window from an updated Pi.
+  await rooms.reportWindow("window-first", "open");
+  await rooms.closeWindowAndWaitForHeat("closed-early");
+
+  for (const index of [2, 3, 4]) await update(index);
+
+  for (const room of ["window-first", "heater-first", "zigbee"] as const) {
+    await rooms.closeWindowAndWaitForHeat(room);
+  }
+  rooms.assertNoUnwantedHeating();
+  assert.deepEqual(listMessages(webhook), ["alert updated-leak", "alert older-leak"]);
 });
 
 const isTestDevice = (name: string) => /-(leak|fault)$/.test(name);
