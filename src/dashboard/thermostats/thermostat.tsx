@@ -33,7 +33,6 @@ export function Thermostat({ office, room, thermostat }: Props) {
   const locale = useLocale();
   const { t: tCommon, format } = locale;
   const t = useTexts("week");
-  const degrees = format.temperature;
   const [error, setError] = useState("");
   const explanation = useRef<HTMLParagraphElement>(null);
   const { room: key, mode, modes, state, preset, target, eco } = thermostat;
@@ -74,17 +73,31 @@ export function Thermostat({ office, room, thermostat }: Props) {
   // `modes` begins with "off", and ends with the mode that uses all of the room's equipment.
   const modeWhenOn = modes.at(-1) ?? mode;
   // The first action that applies is a button, and the others are in the menu.
-  const action = (text: string, update: ThermostatUpdate) => ({ text, update });
-  const [mainAction, ...menuActions] = [
-    mayConfigure && mode === "off" && action(t("turnOn"), { mode: modeWhenOn }),
-    isOffSchedule && action(t("backToSchedule"), { preset: "schedule" }),
-    mayConfigure && todaysTarget !== null && action(t("makeComfort"), { comfort: todaysTarget }),
-    (isEco || standbySetpoint !== null) &&
-      !isOffSchedule &&
-      action(t("comfortToday", { value: degrees(target) }), { preset: "comfort" }),
-    !isEco && mode !== "off" && action(t("saveToday", { value: degrees(eco) }), { preset: "eco" }),
-  ].filter((offered) => offered !== false);
+  const actions: readonly (readonly [applies: boolean, text: string, update: ThermostatUpdate])[] =
+    [
+      [mayConfigure && mode === "off", t("turnOn"), { mode: modeWhenOn }],
+      [isOffSchedule, t("backToSchedule"), { preset: "schedule" }],
+      [
+        mayConfigure && todaysTarget !== null,
+        t("makeComfort"),
+        { comfort: todaysTarget ?? target },
+      ],
+      [
+        (isEco || standbySetpoint !== null) && !isOffSchedule,
+        t("comfortToday", { value: format.temperature(target) }),
+        { preset: "comfort" },
+      ],
+      [
+        !isEco && mode !== "off",
+        t("saveToday", { value: format.temperature(eco) }),
+        { preset: "eco" },
+      ],
+    ];
+  const [mainAction, ...menuActions] = actions
+    .filter(([applies]) => applies)
+    .map(([, text, update]) => ({ text, update }));
 
+  const degrees = format.temperature;
   const actuators = thermostat.actuators.flatMap((id) => office.actuators.get(id) ?? []);
   const next = besidesOverride(thermostat.next);
   return (

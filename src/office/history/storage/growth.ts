@@ -60,8 +60,8 @@ export function* estimateGrowth({
     .slice(-RECENT_DAYS);
   for (const { number: series } of index.all()) {
     // A series without recent readings has ended, and won't grow any more.
-    if (file.heads({ series, tier: "minute", fromMs: recentDayStarts[0] ?? 0 }).length === 0)
-      continue;
+    const recent = file.heads({ series, tier: "minute", fromMs: recentDayStarts[0] ?? 0 });
+    if (recent.length === 0) continue;
 
     const keepMax = retention();
     const minutes = file.sizeOf(series, "minute");

@@ -194,7 +194,10 @@ export class SeriesIndex {
 
   /** Recomputes `oldestOpenMs` and the memory usage. Call this after closing hours. */
   recount(): void {
-    for (const usage of this.usages.values()) Object.assign(usage, { bytes: 0, unsignedBytes: 0 });
+    for (const usage of this.usages.values()) {
+      usage.bytes = 0;
+      usage.unsignedBytes = 0;
+    }
     this.oldestOpenMs.clear();
 
     for (const { name, open, usage } of this.all()) {
