@@ -12,6 +12,7 @@ import type { Service } from "#base/service";
 import { type Millis, SECOND_MS } from "#base/time/time";
 import type { Sensor } from "#firmware-bridge/sensors/sensor";
 import type { NodeContext } from "#mesh/node-context";
+import type { Entry } from "#mesh/protocol/replica/entry";
 import {
   isHeardByRadio,
   isWirelessSensor,
@@ -136,7 +137,7 @@ export class ReadingPublisher implements Service {
         // Deleting the entry must not lose a leak sensor's latest state, or an open window.
         const isNeeded =
           isWirelessSensor(allDevices.get(id)) &&
-          (hasLatestLeakState(context, sensor) || readingsIn(entry).some(isOpenContact));
+          (hasLatestLeakState(context, sensor) || isStillOpen(context, sensor, entry));
         if (!isNeeded) sampleTable.delete(context, sensor);
         continue;
       }
@@ -205,4 +206,16 @@ export class ReadingPublisher implements Service {
  */
 function canWait({ platform }: Sensor, { kind, everyMs }: Reading): boolean {
   return platform !== "push" && isSlowKind(kind) && everyMs > 0;
+}
+
+/** Whether an entry says that a window or door is open, and no Pi has seen it close since. */
+function isStillOpen({ replica }: NodeContext, sensor: string, entry: Entry): boolean {
+  const laterReadings = [...replica.origins()].flatMap(({ origin }) => {
+    const other = sampleTable.row(replica, origin, sensor)?.entry;
+    return other && other.stamp.wallMs > entry.stamp.wallMs ? readingsIn(other) : [];
+  });
+
+  // A restored reading is from before its Pi's restart, even though its entry is new.
+  const contacts = laterReadings.filter(({ kind, restored }) => kind === "contact" && !restored);
+  return readingsIn(entry).some(isOpenContact) && contacts.every(isOpenContact);
 }

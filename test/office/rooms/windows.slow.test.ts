@@ -5,6 +5,7 @@ import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import "#firmware-bridge/mqtt/sensor";
 import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import { isOpenContact, readingsIn, sampleRows } from "#office/devices/stored-readings";
 import type { RoomDocument } from "#office/rooms/schemas";
 import { announceZigbee, ZIGBEE_MODELS, zigbeeId } from "../../support/fakes/zigbee.ts";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
@@ -74,5 +75,10 @@ test("Zigbee windows stay open when a Pi returns and takes their sensors back", 
 
     await report("closed");
     await assertOpenFor(25 * SECOND_MS, other, []);
+
+    // An "open" that was still kept would count again as soon as "closed" became stale.
+    await office.run(MINUTE_MS);
+    const rows = [...other.context.replica.origins()].flatMap((state) => [...sampleRows(state)]);
+    assert.deepEqual(rows.flatMap(({ entry }) => readingsIn(entry)).filter(isOpenContact), []);
   }
 });
