@@ -31,6 +31,8 @@ const skip =
     ? "set WATERCOOLER_OLD to an older, built checkout"
     : false;
 const SIZE = 3;
+/** Version 0.6.0 weights a mean by readings instead of time, so its last digit can differ. */
+const MEAN_TOLERANCE = 0.000_15;
 
 /** Runs the given command with the older program instead of this one. */
 const OLDER = [
@@ -113,10 +115,10 @@ test("eight Pis that each had a share of the history all have everything after a
     await restartWith(index, []);
     const node = nodes[index] ?? assert.fail("There is no such Pi.");
     t.diagnostic(`${node.plan.name} caught up in ${Math.round(await waitForCatchUp(node))} ms.`);
-    await assertHasYears(node, years);
+    await assertHasYears(node, years, MEAN_TOLERANCE);
   }
 
-  for (const node of nodes) await assertHasYears(node, years);
+  for (const node of nodes) await assertHasYears(node, years, MEAN_TOLERANCE);
   for (const room of years.keys()) {
     for (const tier of ["raw", "minute", "hour"]) {
       const isEverywhere = async () => (await countCopies(nodes, room, tier)) === nodes.length;

@@ -38,11 +38,21 @@ export async function readOwnYears(nodes: readonly NodeProcess[]): Promise<Years
   return years;
 }
 
-export async function assertHasYears(node: NodeProcess, years: Years): Promise<void> {
+/** Each mean may differ by `tolerance` °C. The times and the extremes must always be equal. */
+export async function assertHasYears(
+  node: NodeProcess,
+  years: Years,
+  tolerance = 0,
+): Promise<void> {
   for (const [room, expected] of years) {
     const { complete, points } = await readYear(node, room);
     assert.ok(complete, `${node.plan.name} says that the year of ${room} is incomplete`);
-    assert.deepEqual(points, expected, `${node.plan.name} has another year of ${room}`);
+
+    const matched = points.map(([time, mean, ...extremes], index) => {
+      const [, expectedMean = Number.NaN] = expected[index] ?? [];
+      return [time, Math.abs(mean - expectedMean) <= tolerance ? expectedMean : mean, ...extremes];
+    });
+    assert.deepEqual(matched, expected, `${node.plan.name} has another year of ${room}`);
   }
 }
 
