@@ -29,14 +29,17 @@ interface Change {
 
 /**
  * oasdiff pairs the alternatives of a schema by their titles. Without one, an alternative that has
- * only grown would count as removed. We name it after its constant, or else after its position.
+ * only grown would count as removed. We name it after its constant, or else after its type.
  */
 function nameAlternatives(key: string, value: unknown): unknown {
   if (!["anyOf", "oneOf"].includes(key) || !Array.isArray(value)) return value;
 
-  return value.map((schema, index) =>
-    schema.$ref ? schema : { title: String(schema.const ?? index), ...schema },
-  );
+  return value.map((schema) => {
+    if (schema.$ref) return schema;
+
+    const position = value.filter(({ type }) => type === schema.type).indexOf(schema);
+    return { title: String(schema.const ?? `${schema.type} ${position}`), ...schema };
+  });
 }
 
 /** oasdiff only checks schemas that a route uses, so the live socket's messages each get a route. */
