@@ -80,14 +80,16 @@ export class Reports implements Service {
     this.isPreparing = true;
     try {
       for (let daysAgo = 1; daysAgo <= (shouldCopy ? REPORT_DAYS : PREPARED_DAYS); daysAgo++) {
+        // Even a day without readings takes time, because it is looked up for every Pi.
+        await this.cache.giveWay();
+
         const dayMs = todayMs - daysAgo * DAY_MS;
         const span = [dayMs, dayMs + DAY_MS] as const;
         if (days.isDropped(dayMs) || history.isFetching(span)) continue;
 
         const quality = Math.max(0, ...days.published(dayMs).values());
         if (daysAgo === 1 || (daysAgo <= PREPARED_DAYS && quality > ONLY_HOURS)) {
-          // Let other work run first. Reading a day computes and saves its summary if necessary.
-          await this.cache.giveWay();
+          // Reading a day computes and saves its summary if necessary.
           await this.cache.read(span);
         } else if (shouldCopy && quality > 0) {
           await this.cache.copy(dayMs);

@@ -66,3 +66,18 @@ test("a new Pi copies the summaries of old days before anyone asks for their rep
   const mondayOn = (pi: typeof lab) => pi.use(historyFeature).days.saved(Date.UTC(2026, 0, 5));
   assert.deepEqual(JSON.parse(mondayOn(hall) ?? ""), JSON.parse(mondayOn(lab) ?? ""));
 });
+
+test("a Pi lets other work run while it looks for old days, even if there are none", async (t) => {
+  const office = new MemoryOffice(t);
+  const lab = await office.add("lab-pi", "lab");
+  const { mock } = t.mock.method(lab.use(historyFeature).days, "published");
+  const countDays = () => new Set(mock.calls.map((call) => call.arguments[0])).size;
+
+  // In a simulated second, a task that waits for a timer is resumed once.
+  for (let second = 0; second < 120; second++) {
+    const before = countDays();
+    await office.run(SECOND_MS);
+    assert.ok(countDays() <= before + 1);
+  }
+  assert.ok(countDays() > 30);
+});
