@@ -56,6 +56,12 @@ function errorsIn(document: unknown): readonly InputMistake[] {
 /**
  * A `catch` handler that returns an empty list, for lists that the user may not be able to read.
  */
+export function emptyIfNotAllowed(error: unknown): [] {
+  if (error instanceof ApiError && error.code === EXIT.notAllowed) return [];
+  throw error;
+}
+
+/** A `catch` handler for lists that only supply names, so that an answer can do without them. */
 export function emptyIfFailed(error: unknown): [] {
   if (error instanceof ExitError) return [];
   throw error;

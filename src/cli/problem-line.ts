@@ -54,8 +54,8 @@ export function problemLine(problem: Problem, degrees: Degrees): string {
  * Returns a note that some problems are only shown to administrators. Returns undefined if the user
  * is an administrator, or if their role is unknown.
  */
-export function hiddenProblemsNote(access: AccessDocument | undefined): string | undefined {
-  if (access === undefined || access.you.role === "admin") return undefined;
+export function hiddenProblemsNote(access: AccessDocument): string | undefined {
+  if (access.you.role === "admin") return undefined;
   return (
     'Some problems are only shown to administrators. To see them, run "watercooler login", or ' +
     "use sudo on a Pi."

@@ -2,12 +2,13 @@ import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { EXIT } from "#base/exit";
 import { MINUTE_MS } from "#base/time/time";
-import { MemoryOffice } from "../support/memory-office.ts";
+import { integrationsFeature } from "#integrations/feature";
+import { MemoryOffice, OFFICE_FEATURES } from "../support/memory-office.ts";
 import { connectCommands } from "./in-process.ts";
 
 /** Starts an office whose kitchen is stuffy, and has two wet leak sensors. */
 async function startWetOffice(context: TestContext) {
-  const office = new MemoryOffice(context);
+  const office = new MemoryOffice(context, { features: [...OFFICE_FEATURES, integrationsFeature] });
   const pi = await office.add("kitchen-pi", "kitchen");
   pi.measure(1_500, { kind: "co2" });
   for (const sensor of ["sink", "sink-2"]) pi.measure(1, { kind: "leak", sensor });

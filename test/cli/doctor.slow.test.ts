@@ -8,6 +8,7 @@ import { fault } from "#base/problems/fault";
 import { type Problem, problemOf } from "#base/problems/problem";
 import { pattern } from "../support/catalogue-texts.ts";
 import {
+  ACCESS,
   fakeNode,
   folder,
   PROGRAM,
@@ -96,8 +97,9 @@ test("doctor fails for problems that degrade this Pi, and only warns about the o
         problems: localProblems,
       },
       "/v1/nodes/self/status": { ...SELF, id: "a" },
-      "/v1/nodes": [],
+      "/v1/access": ACCESS,
       "/v1/alerts": [...localProblems, ...others].map(asAlert),
+      "*": [],
     });
     return run(["doctor", "--config", config, "--node", node.url]);
   };

@@ -1,12 +1,14 @@
 // Runs the commands that show the office against a fake node, which serves fixed responses.
 
 import assert from "node:assert/strict";
+import type { IncomingMessage } from "node:http";
 import { createServer } from "node:net";
 import test, { type TestContext } from "node:test";
 import { type WebSocket, WebSocketServer } from "ws";
 import { fault } from "#base/problems/fault";
 import { problemOf } from "#base/problems/problem";
 import {
+  ACCESS,
   type Answers,
   assertFailed,
   assertNoTrace,
@@ -141,6 +143,8 @@ const ANSWERS: Answers = {
       },
     ],
   },
+  "/v1/nodes?all=yes": [],
+  "/v1/access": ACCESS,
   "/v1/health": { status: "ok", problems: [] },
   "/v1/alerts": [
     problemOf(fault("device-failing", { detail: "gone" }), {
@@ -301,6 +305,30 @@ test("a command fails if the node's response has an unexpected shape", async (co
   const { url } = await fakeNode(context, { "*": { hello: "world" } });
   for (const words of ["status", "rooms", "rooms show lab", "network", "history lab co2"]) {
     assertFailed(await run([...words.split(" "), "--node", url]), 1, /unexpected response/);
+  }
+});
+
+test("a command that lists problems says so if one of its requests gets no answer", async (context) => {
+  const answers = { ...ANSWERS, "*": [] };
+  const hangUp = (request: IncomingMessage) => request.socket.destroy();
+  // These requests only supply the names of rooms, the unit and the time zone, or refine advice.
+  const optionalPaths = {
+    status: ["/v1/rooms"],
+    alerts: ["/v1/rooms", "/v1/nodes/self/status"],
+    doctor: ["/v1/devices"],
+  };
+
+  for (const [command, optional] of Object.entries(optionalPaths)) {
+    const working = await fakeNode(context, answers);
+    const { stdout, stderr } = await run([command, "--node", working.url]);
+    assert.doesNotMatch(stdout + stderr, /Can't reach a Pi/);
+    assert.ok(working.asked.includes("/v1/access"), stdout + stderr);
+
+    for (const path of new Set(working.asked.filter((asked) => !optional.includes(asked)))) {
+      const { url } = await fakeNode(context, { ...answers, [path]: hangUp });
+      const ended = await run([command, "--node", url]);
+      assert.match(ended.stdout + ended.stderr, /Can't reach a Pi/, `${command} without ${path}`);
+    }
   }
 });
 

@@ -2,21 +2,14 @@ import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import test, { type TestContext } from "node:test";
-import { assertFailed, fakeNode, folder } from "../support/cli-harness.ts";
+import { ACCESS, assertFailed, fakeNode, folder } from "../support/cli-harness.ts";
 import { runInProcess } from "./in-process.ts";
 
 const TOKEN = `wcs_${"1".repeat(16)}_${"2".repeat(40)}`;
-const NO_LIMITS = { room: null, floor: null, building: null, expires_at: null };
 
 /** Starts a fake Pi that accepts every request, and records the tokens that it receives. */
 async function recordingPi(context: TestContext) {
-  const access = {
-    office: "did:key:z1",
-    time: "2026-11-21T08:00:00.000Z",
-    has_administrator: true,
-    visitors: "use",
-    you: { kind: "administrator", role: "admin", id: "1", name: "Ana", ...NO_LIMITS },
-  };
+  const access = { ...ACCESS };
   const { url, server } = await fakeNode(context, { "/v1/access": access, "*": [] });
   const tokens: string[] = [];
   server.on(

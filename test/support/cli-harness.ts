@@ -95,6 +95,17 @@ export function assertFailed(ended: Ended, code: number, expected: RegExp): void
   assert.equal(ended.stdout, "");
 }
 
+const NO_LIMITS = { room: null, floor: null, building: null, expires_at: null };
+
+/** An administrator's answer to `/v1/access`. */
+export const ACCESS = {
+  office: "did:key:z1",
+  time: "2026-11-21T08:00:00.000Z",
+  has_administrator: true,
+  visitors: "use",
+  you: { kind: "administrator", role: "admin", id: "1", name: "Ana", ...NO_LIMITS },
+};
+
 /** The answer to `/v1/nodes/self/status`. */
 export const SELF = {
   id: "did:key:z1",

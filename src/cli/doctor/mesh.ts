@@ -1,6 +1,6 @@
 // The `doctor` command's checks of the whole office, which use the API of a running Pi.
 
-import { EXIT } from "#base/exit";
+import { ExitError } from "#base/exit";
 import { isOfType } from "#base/problems/fault";
 import { rulesOf } from "#base/problems/problem-types";
 import { KIND_NAMES, KINDS } from "#base/readings/kind";
@@ -9,21 +9,24 @@ import { alertSchema } from "#office/alerts/schemas";
 import { nodeSchema } from "#office/nodes/schemas";
 import { readingSchema, roomSchema } from "#office/rooms/schemas";
 import { sensorName } from "#office/rooms/shared/sensor-name";
-import { ApiError, emptyIfFailed, type NodeClient } from "../client.ts";
+import type { NodeClient } from "../client.ts";
 import { kindText, quantity, roomTitle } from "../format.ts";
 import { hiddenProblemsNote, problemLine } from "../problem-line.ts";
 import { roomNames } from "../room-names.ts";
 
-/** Checks the office as one node sees it. A check whose requests fail is left out. */
+/**
+ * Checks the office as one node sees it. A request that fails or is refused becomes a warning, so
+ * that the office doesn't seem free of problems.
+ */
 export async function checkMesh(client: NodeClient): Promise<readonly Finding[]> {
-  const checks = [checkProblems(client).catch(warnIfForbidden), checkRooms(client)];
-  return (await Promise.all(checks.map((check) => check.catch(emptyIfFailed)))).flat();
-}
-
-/** Turns a lack of permission into a warning, so that the office doesn't seem free of problems. */
-function warnIfForbidden(error: unknown): readonly Finding[] {
-  if (!(error instanceof ApiError) || error.code !== EXIT.notAllowed) throw error;
-  return [warning("office", error.message)];
+  const findings: Finding[] = [];
+  try {
+    for (const check of [checkProblems, checkRooms]) findings.push(...(await check(client)));
+  } catch (error) {
+    if (!(error instanceof ExitError)) throw error;
+    findings.push(warning("office", error.message));
+  }
+  return findings;
 }
 
 /**
@@ -53,7 +56,7 @@ async function checkProblems(client: NodeClient): Promise<readonly Finding[]> {
   });
 
   const online = nodes.filter(({ state }) => state === "online");
-  const hint = hiddenProblemsNote(await client.access().catch(() => undefined));
+  const hint = hiddenProblemsNote(await client.access());
   const hints = hint === undefined ? [] : [fine("office", hint)];
   return [...findings, fine("pis", `${online.length} online`), ...hints];
 }

@@ -133,7 +133,7 @@ async function describeAlerts<T extends Problem>(
 async function printEntries(cli: Cli, entries: readonly string[], ifEmpty: string): Promise<void> {
   cli.stdout(entries.join("\n") || ifEmpty);
 
-  const hint = hiddenProblemsNote(await cli.api.access().catch(() => undefined));
+  const hint = hiddenProblemsNote(await cli.api.access());
   if (hint !== undefined) cli.stdout(`\n${hint}\n`);
 }
 

@@ -12,7 +12,7 @@ import {
 import { isDistinctName } from "#office/nodes/shared/distinct-name";
 import type { SelfDocument } from "#office/status/schemas";
 import type { Cli } from "../../cli.ts";
-import { emptyIfFailed } from "../../client.ts";
+import { emptyIfNotAllowed } from "../../client.ts";
 import { ago, bytes, quantity, section } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
 import { hiddenProblemsNote, problemList } from "../../problem-line.ts";
@@ -40,9 +40,9 @@ async function status(cli: Cli, { verbose }: { readonly verbose?: true }): Promi
     cli.api.get("/v1/mesh", meshSchema),
     cli.api.list("/v1/nodes", nodeSchema),
     cli.api.list("/v1/alerts", alertSchema),
-    cli.api.list("/v1/integrations", integrationSchema).catch(emptyIfFailed),
-    cli.api.list("/v1/nodes?all=yes", nodeSchema).catch(emptyIfFailed),
-    cli.api.access().catch(() => undefined),
+    cli.api.list("/v1/integrations", integrationSchema).catch(emptyIfNotAllowed),
+    cli.api.list("/v1/nodes?all=yes", nodeSchema),
+    cli.api.access(),
   ]);
 
   const titleOf = await roomNames(cli);
@@ -54,7 +54,7 @@ async function status(cli: Cli, { verbose }: { readonly verbose?: true }): Promi
 
   // Root access means that the Pi runs on this computer. The commands that its problems suggest are
   // then respelled to match how the user runs Watercooler, such as "node bin/watercooler.js".
-  const local = access?.you.kind === "root" ? { id: self.id, respell: cli.hints.local } : undefined;
+  const local = access.you.kind === "root" ? { id: self.id, respell: cli.hints.local } : undefined;
   const failures = problems.filter(({ severity }) => severity !== "info").map(withRoomTitle);
   const others = problems.filter(({ severity }) => severity === "info").map(withRoomTitle);
 
@@ -67,7 +67,7 @@ async function status(cli: Cli, { verbose }: { readonly verbose?: true }): Promi
     verbose && mesh.connections.length > 0 ? connectionTable(mesh, nodes, cli) : "",
     verbose ? versionAndSyncText(self, mesh) : "",
     hint === undefined ? "" : `${hint}\n`,
-    access?.setup_link ? (await import("../../qr.ts")).setupText(access.setup_link, cli) : "",
+    access.setup_link ? (await import("../../qr.ts")).setupText(access.setup_link, cli) : "",
   ];
   cli.stdout(parts.filter((part) => part !== "").join("\n"));
 }
