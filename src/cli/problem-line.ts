@@ -52,7 +52,7 @@ export function problemLine(problem: Problem, degrees: Degrees): string {
 
 /**
  * Returns a note that some problems are only shown to administrators. Returns undefined if the user
- * is an administrator, or if their role is unknown.
+ * is an administrator.
  */
 export function hiddenProblemsNote(access: AccessDocument): string | undefined {
   if (access.you.role === "admin") return undefined;
