@@ -308,7 +308,8 @@ async function checkMissedLeak(site: Site): Promise<void> {
   assert.ok(newCommands.every(({ onOff }) => onOff === 0));
 
   // The thermometer only counts as working again once it has reported its humidity, too.
-  await waitForFields(() => site.device("thermometer"), { state: "stale" });
+  // It is stale if the Pi that is still offline had one of its readings, and waiting otherwise.
+  assert.match((await site.device("thermometer"))?.state ?? "", /^(?:stale|waiting)$/);
   await site.reconnected();
   await site.checkAllDevices();
 }
