@@ -12,6 +12,8 @@ const OUTAGE_MS_MAX = 2 * MINUTE_MS;
 
 export class Outage {
   private beganMs: Millis | undefined;
+  /** How long the outage had lasted at the last check that found a fault. */
+  private observedMs: Millis = 0;
 
   /** Forgets the current outage, without reporting anything. */
   end(): void {
@@ -28,7 +30,12 @@ export class Outage {
     // `nowMs - outageMs` is its existing start, or now if it has just begun.
     const outageMs = nowMs - (this.beganMs ?? nowMs);
     this.beganMs = problem === undefined ? undefined : nowMs - outageMs;
-    if (outageMs < OUTAGE_MS_MIN) return;
+
+    // The checks pause while a Pi reads the broker's retained messages, as it does after a restart.
+    // That pause must not turn a brief fault into an outage.
+    if (problem !== undefined) this.observedMs = outageMs;
+    const wasBrief = this.observedMs < OUTAGE_MS_MIN && outageMs < OUTAGE_MS_MAX;
+    if (outageMs < OUTAGE_MS_MIN || wasBrief) return;
 
     // A message without values confirms that the previous values are still valid. If the outage is
     // over but they aren't, the sensor counts as silent until its next report.

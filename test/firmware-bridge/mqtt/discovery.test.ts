@@ -509,3 +509,16 @@ test("a sensor isn't reported as missing while announcements are still arriving"
   await check();
   assert.equal(takeReports().length, 1);
 });
+
+test("the time that a Pi spends reading announcements doesn't count as an outage", async () => {
+  const { broker, check, listen, discovery } = fixture();
+  const takeReports = listen(zigbeeId(1));
+  await check();
+
+  announceZigbee(broker, 1, "desk", ZIGBEE_MODELS.thermometer);
+  const hear = Reflect.get(discovery, "hear").bind(discovery);
+  for (let count = 0; count < 30; count++) hear({ topic: "other", text: "", isRetained: true });
+
+  for (let second = 0; second < 30; second++) await check();
+  assert.deepEqual(takeReports(), []);
+});
