@@ -14,6 +14,7 @@ import type { Span } from "../history/charts.ts";
 import { ONLY_HOURS } from "../history/days.ts";
 import { historyFeature } from "../history/feature.ts";
 import { explainIncomplete } from "../history/shared/incomplete.ts";
+import { SLICE_MS_MAX } from "../history/slices.ts";
 import { REPORT_DAYS } from "../history/storage/tiers.ts";
 import { exclusionTable, importTable } from "../history/tables.ts";
 import { settingsFeature } from "../settings/feature.ts";
@@ -71,7 +72,8 @@ export class Reports implements Service {
    * from the neighbours. That happens once a day, and keeps them safe when old Pis are replaced.
    */
   private async prepare(nowMs: Millis): Promise<void> {
-    const history = this.context.use(historyFeature);
+    const { clock, use } = this.context;
+    const history = use(historyFeature);
     const { days } = history;
     const todayMs = Math.floor(nowMs / DAY_MS) * DAY_MS;
     const shouldCopy = this.copiedOnMs !== todayMs && !history.isFetching();
@@ -79,20 +81,23 @@ export class Reports implements Service {
 
     this.isPreparing = true;
     try {
+      let resumedMs = clock.monotonicMs();
       for (let daysAgo = 1; daysAgo <= (shouldCopy ? REPORT_DAYS : PREPARED_DAYS); daysAgo++) {
-        // Even a day without readings takes time, because it is looked up for every Pi.
-        await this.cache.giveWay();
-
         const dayMs = todayMs - daysAgo * DAY_MS;
         const span = [dayMs, dayMs + DAY_MS] as const;
         if (days.isDropped(dayMs) || history.isFetching(span)) continue;
 
         const quality = Math.max(0, ...days.published(dayMs).values());
         if (daysAgo === 1 || (daysAgo <= PREPARED_DAYS && quality > ONLY_HOURS)) {
-          // Reading a day computes and saves its summary if necessary.
+          // Let other work run first. Reading a day computes and saves its summary if necessary.
+          await this.cache.giveWay();
           await this.cache.read(span);
         } else if (shouldCopy && quality > 0) {
           await this.cache.copy(dayMs);
+        } else if (clock.monotonicMs() - resumedMs > SLICE_MS_MAX) {
+          // Even a day without readings takes time, because it is looked up for every Pi.
+          await this.cache.giveWay();
+          resumedMs = clock.monotonicMs();
         }
       }
     } finally {

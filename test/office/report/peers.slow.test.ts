@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { historyFeature } from "#office/history/feature";
+import { SLICE_MS_MAX } from "#office/history/slices";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { reportOf } from "./ask-report.ts";
 
@@ -73,11 +74,16 @@ test("a Pi lets other work run while it looks for old days, even if there are no
   const { mock } = t.mock.method(lab.use(historyFeature).days, "published");
   const countDays = () => new Set(mock.calls.map((call) => call.arguments[0])).size;
 
-  // In a simulated second, a task that waits for a timer is resumed once.
+  // Each lookup takes more than a whole slice, as it can on a slow Pi in a large office.
+  const { clock } = lab.context;
+  const readClock = clock.monotonicMs.bind(clock);
+  clock.monotonicMs = () => readClock() + mock.callCount() * 2 * SLICE_MS_MAX;
+
+  // In one simulated second, the search can start, and be resumed once.
   for (let second = 0; second < 120; second++) {
     const before = countDays();
     await office.run(SECOND_MS);
-    assert.ok(countDays() <= before + 1);
+    assert.ok(countDays() <= before + 2);
   }
   assert.ok(countDays() > 30);
 });
