@@ -2,7 +2,7 @@
 // same data, so a corrupt database isn't fatal. We set it aside and start with an empty one, which
 // the normal synchronisation with other nodes fills again.
 
-import { chmodSync, closeSync, mkdirSync, openSync, rmSync, statSync } from "node:fs";
+import { chmodSync, closeSync, mkdirSync, openSync, renameSync, rmSync, statSync } from "node:fs";
 import { dirname } from "node:path";
 import type { Log } from "#base/log";
 import { err, ok, type Result } from "#base/result";
@@ -88,17 +88,30 @@ function openOrCreate(path: string, log: Log) {
   }
 }
 
+/**
+ * Builds a new database under another name, and renames it once it is complete. Otherwise, a crash
+ * could leave an empty file, which the next startup would report as corrupt.
+ */
 function create(path: string): StoreConnection {
-  closeSync(openSync(path, "wx", FILE_MODE));
-  // The umask may have changed the mode. SQLite gives the WAL the same mode as the database.
-  chmodSync(path, FILE_MODE);
+  const draft = `${path}.new`;
+  removeDatabase(draft);
+
   try {
-    return connect(path, "new");
-  } catch (error) {
-    // Clean up, because the next startup would treat an empty file as corrupt.
-    for (const suffix of FILE_ENDS) rmSync(path + suffix, { force: true });
-    throw error;
+    closeSync(openSync(draft, "wx", FILE_MODE));
+    // The umask may have changed the mode. SQLite gives the WAL the same mode as the database.
+    chmodSync(draft, FILE_MODE);
+    connect(draft, "new").db.close();
+    // SQLite syncs the folder together with a new WAL, so the first commit makes this durable too.
+    renameSync(draft, path);
+  } finally {
+    removeDatabase(draft);
   }
+
+  return connect(path, "old");
+}
+
+function removeDatabase(path: string): void {
+  for (const suffix of FILE_ENDS) rmSync(path + suffix, { force: true });
 }
 
 /**

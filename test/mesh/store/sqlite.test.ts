@@ -3,6 +3,7 @@ import {
   cpSync,
   mkdirSync,
   mkdtempSync,
+  readdirSync,
   readFileSync,
   renameSync,
   rmSync,
@@ -11,6 +12,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "node:test";
+import SQLite, { type Database } from "better-sqlite3";
 import { type NodeId, nodeIdOfKey, PUBLIC_KEY_BYTES } from "#base/id";
 import { silentLog } from "#base/log";
 import { openStore } from "#mesh/store/open";
@@ -85,6 +87,34 @@ for (const [what, happen] of Object.entries(ACCIDENTS)) {
     again.close();
   });
 }
+
+test("a crash at any step of a store's creation doesn't look like damage", (context) => {
+  const data = folder(context);
+  const crashes: string[] = [];
+  const { pragma } = SQLite.prototype;
+  // Pragmas run from the first step to the last. A copy of the folder is what a crash would leave.
+  function copyFolderFirst(this: Database, ...args: Parameters<Database["pragma"]>) {
+    const afterCrash = folder(context);
+    cpSync(data, afterCrash, { recursive: true });
+    crashes.push(afterCrash);
+    return pragma.apply(this, args);
+  }
+
+  const mocked = context.mock.method(SQLite.prototype, "pragma", copyFolderFirst);
+  opened(join(data, "state.db")).close();
+  mocked.mock.restore();
+  assert.ok(crashes.length > 0);
+
+  for (const afterCrash of crashes) {
+    const lines: string[] = [];
+    const store = opened(join(afterCrash, "state.db"), lines);
+    assert.ok(store.commit({ meta: { after: "1" } }, "durable").ok);
+    store.close();
+
+    assert.deepEqual(lines, []);
+    assert.deepEqual(readdirSync(afterCrash).sort(), ["state.db", "state.db.lock"]);
+  }
+});
 
 test("an open store refuses writes while its folder is gone", (context) => {
   const data = join(folder(context), "data");

@@ -29,8 +29,6 @@ export class TortureRecord {
   private readonly durable = new Map<string, number>();
   private readonly latest = new Map<string, number>();
   private tried = 0;
-  /** True once a process has opened the store completely. */
-  private wasCreated = false;
 
   /** The number of the next write. */
   get next(): number {
@@ -69,12 +67,7 @@ export class TortureRecord {
   }
 
   private check(held: readonly Said[], movedAside: string | null): void {
-    // A kill during the store's creation can leave an empty file, which the next start sets aside.
-    if (movedAside !== null && this.wasCreated) {
-      this.violations.push(`a damaged file after kill ${this.counts.kills}`);
-    }
-    this.wasCreated = true;
-
+    if (movedAside !== null) this.violations.push(`a damaged file after kill ${this.counts.kills}`);
     const found = new Map(held.map((one) => [one.key, one]));
     for (const one of held) {
       if (!this.byDot.has(one.dot)) this.counts.heldUnsaid += 1;
