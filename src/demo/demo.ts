@@ -101,6 +101,11 @@ export async function runDemo(options: DemoOptions, deps: DemoPorts): Promise<nu
     if (options.onReady === undefined) deps.stdout("Stopping the demo ...\n");
   });
 
+  // Stopping the demo makes its unfinished work fail, which is no reason to worry the user.
+  const stderr = (text: string) => {
+    if (!deps.signal.aborted) deps.stderr(text);
+  };
+
   try {
     const recording = await loadAndExplainRecording(options, deps);
     if (options.dryRun) return 0;
@@ -124,7 +129,7 @@ export async function runDemo(options: DemoOptions, deps: DemoPorts): Promise<nu
     const day = new OfficeDay(Date.now(), officeOf(size, options.nodes));
     const pis = await preparePis(folder, options.nodes, day, recording, deps.signal);
 
-    const { program, stderr } = deps;
+    const { program } = deps;
     for (const [index, apiPort] of apiPorts.entries()) {
       const pi = pis[index];
       if (pi === undefined) continue;
@@ -150,9 +155,10 @@ export async function runDemo(options: DemoOptions, deps: DemoPorts): Promise<nu
     const printNotification = (message: string) => {
       if (options.onReady === undefined) deps.stdout(`Notification: ${message}\n`);
     };
+    const simulationPorts = { program, stdout: printNotification, stderr, signal: ended.signal };
     const started = recording
       ? playRecording(nodes, recording, ended.signal)
-      : startSimulation(nodes, day, { ...deps, stdout: printNotification, signal: ended.signal });
+      : startSimulation(nodes, day, simulationPorts);
     const ready = started
       .then(() => waitForMesh(nodes, ended.signal))
       .then(() => recording && importRecordedPast(nodes, recording, ended.signal));

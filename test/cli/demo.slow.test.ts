@@ -55,6 +55,13 @@ function parentOf(pid: number): number {
   }
 }
 
+function isAnswering(api: string): Promise<boolean> {
+  return fetch(`${api}/people`).then(
+    ({ ok }) => ok,
+    () => false,
+  );
+}
+
 async function countOnlineNodes(api: string): Promise<number> {
   const { code, stdout } = await run(["status", "--json", "--node", api]);
   if (code !== 0) return 0;
@@ -264,6 +271,21 @@ test("Ctrl-C while the past is generated is acknowledged, and no Pi starts", asy
   assert.equal(cli.stdout, "Starting the demo office ...\nStopping the demo ...\n");
 });
 
+test("Ctrl-C while the office is set up prints no errors", async (context) => {
+  const [port] = await freePorts(1);
+  const cli = start(context, ["demo", "--port", String(port)]);
+  // The setup begins as soon as the first Pi is running.
+  await until("the first Pi answers", () => isAnswering(`http://127.0.0.1:${port}/v1`));
+
+  // With that Pi frozen, a request is certain to be unanswered when the demo stops.
+  const firstPi = processesWith("open-space-pi.yaml").find((pid) => parentOf(pid) === cli.pid);
+  process.kill(firstPi ?? assert.fail(), "SIGSTOP");
+
+  const { code, stderr } = await cli.interrupt();
+  assert.equal(code, 0, stderr);
+  assert.equal(stderr, "");
+});
+
 test("a request to unplug a Pi is refused while the demo is starting", async (context) => {
   const [port] = await freePorts(1);
   const cli = start(context, ["demo", "--nodes", "2", "--port", String(port)]);
@@ -275,12 +297,7 @@ test("a request to unplug a Pi is refused while the demo is starting", async (co
   process.kill(findSecondPi() ?? assert.fail(), "SIGSTOP");
   try {
     const api = `http://127.0.0.1:${port}/v1`;
-    await until("the first Pi answers", () =>
-      fetch(`${api}/people`).then(
-        ({ ok }) => ok,
-        () => false,
-      ),
-    );
+    await until("the first Pi answers", () => isAnswering(api));
 
     const response = await fetch(`${api}/demo/nodes/meeting-room-pi/power`, {
       method: "PUT",
