@@ -52,6 +52,8 @@ test("a session survives a reload, one 401 and a failover, and isn't sent to a d
   await page.getByText("1 of 2 Pis online").waitFor({ state: "attached" });
   await hall.createToken({ name: "After the failover", role: "view" });
   await openView(page, "Pis");
+  // The list of tokens is only loaded again if the page has really left it.
+  await page.locator("#tokens").waitFor({ state: "detached" });
   await page.evaluate("location.hash = '#/access'");
   await page.getByRole("rowheader", { name: "After the failover", exact: true }).waitFor();
 
