@@ -21,7 +21,7 @@ import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
 import { encodeManifest } from "#office/history/exchange/manifest";
 import { encodeJournal, type JournalReading } from "#office/history/readings";
 import { type Bucket, bucketOf, rollUp, toSteps } from "#office/history/storage/bucket";
-import type { NumberedSeries, SegmentRow, VerifiedSpan } from "#office/history/storage/file-port";
+import type { HashedSpan, NumberedSeries, SegmentRow } from "#office/history/storage/file-port";
 import { SqliteHistory } from "#office/history/storage/file-sqlite";
 import { encodeSegment, type SeriesName } from "#office/history/storage/segment";
 import { type SpanId, spanStart, type Tier } from "#office/history/storage/tiers";
@@ -122,7 +122,7 @@ export async function writeSeries(
 }
 
 /** Lists all spans as verified, or each node would spend its first seconds comparing them. */
-function listVerified(segments: readonly (SegmentRow & SpanId)[]): readonly VerifiedSpan[] {
+function listVerified(segments: readonly (SegmentRow & SpanId)[]): readonly HashedSpan[] {
   const manifests = new Map<string, SpanId & { readonly parts: Uint8Array[] }>();
   for (const { origin, tier, startMs, hash } of segments) {
     const key = `${origin} ${tier} ${startMs}`;

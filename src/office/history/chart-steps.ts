@@ -9,7 +9,7 @@ import type { NodeId } from "#base/id";
 import type { Kind } from "#base/readings/kind";
 import { freshMs } from "#base/readings/validity";
 import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
-import { combinedValue, countingGroups, type RoomRule } from "../rooms/room-rule.ts";
+import { combinedColumn, countingGroups, type RoomRule } from "../rooms/room-rule.ts";
 import type { ExcludedSpans } from "./exclusions/excluded-spans.ts";
 import { type Bucket, toSteps } from "./storage/bucket.ts";
 import type { PackedBuckets } from "./storage/packed-buckets.ts";
@@ -28,7 +28,9 @@ interface SensorRun extends BucketRun {
   readonly failures: readonly Bucket[];
   /** The excluded periods. Buckets that touch them have already been removed. */
   readonly excluded: ExcludedSpans;
-  /** Adding this to the times of buckets, failures and exclusions gives this node's time. */
+  /** When the device or its Pi was removed, or Infinity. */
+  readonly removedMs: Millis;
+  /** Adding this to any of the run's times gives this node's time. */
   readonly shiftMs: Millis;
 }
 
@@ -36,7 +38,8 @@ interface SensorRun extends BucketRun {
 export interface SensorLine {
   readonly node: NodeId;
   readonly sensor: string;
-  readonly isRemoved: boolean;
+  /** The readings come from a Pi that doesn't have the sensor now. They yield to that sensor's Pi. */
+  readonly isMisplaced: boolean;
   readonly runs: SensorRun[];
 }
 
@@ -60,28 +63,29 @@ interface Figures extends Readonly<Record<StepFigure, Float64Array>> {
 }
 
 interface SteppedLine extends SensorLine {
-  /** The time of the sensor's last reading. */
-  readonly lastMs: Millis;
   readonly figures: Figures;
+}
+
+/** Consecutive steps in which the same sensors have a value. `to` is exclusive. */
+interface Stretch {
+  readonly from: number;
+  readonly to: number;
+  /** The sensors that count. Those in one group, such as a device's channels, count as one value. */
+  readonly groups: readonly (readonly SteppedLine[])[];
 }
 
 /** The steps of a chart. Sensors are combined in the same way as for a room's current value. */
 export class ChartSteps {
   private readonly lines: readonly SteppedLine[];
   private fallback: ChartSteps | undefined;
+  private stretches: readonly Stretch[] | undefined;
 
   constructor(
     private readonly axis: Axis,
     lines: readonly SensorLine[],
     private readonly rule: RoomRule,
   ) {
-    this.lines = lines.map(({ runs, node, sensor, isRemoved }) => {
-      const ends = runs.map(
-        ({ buckets, shiftMs }) => buckets.get(buckets.length - 1).atMs + shiftMs,
-      );
-      const lastMs = ends.reduce((latest, endMs) => Math.max(latest, endMs), -Infinity);
-      return { node, sensor, isRemoved, runs, lastMs, figures: computeFigures(axis, runs) };
-    });
+    this.lines = lines.map((line) => ({ ...line, figures: computeFigures(axis, line.runs) }));
   }
 
   /** Fills the steps that have no value from another chart with the same axis. */
@@ -146,69 +150,54 @@ export class ChartSteps {
     // Values are stored as whole numbers, such as hundredths. Dividing by this restores the unit.
     // The "steps" in `toSteps` are those stored units, and not the chart's steps.
     const storageScale = toSteps(kind, 1);
-    // Most rooms have only one sensor, so there is nothing to combine.
-    const [only, second] = this.lines;
-    if (only?.isRemoved === false && second === undefined) {
-      const values = only.figures[figure].slice();
-      for (let index = 0; index < values.length; index++)
-        values[index] = (values[index] ?? 0) / storageScale;
-      return values;
-    }
-
     const values = new Float64Array(countSteps(this.axis)).fill(Number.NaN);
-    let counting: readonly SteppedLine[] = [];
-    let groups: readonly (readonly { readonly valuesByStep: Float64Array }[])[] = [];
-    let step = 0;
-    const valueAt = ({ valuesByStep }: { readonly valuesByStep: Float64Array }) =>
-      valuesByStep[step] ?? Number.NaN;
 
-    for (; step < values.length; step++) {
-      const current = this.countingAt(step);
-      if (current.length === 0) continue;
-      // The sensors in a group, such as those of one device, count as one value. Grouping ignores
-      // `value`, so we only repeat it when the set of sensors changes.
-      if (current !== counting && !areSame(current, counting)) {
-        counting = current;
-        const sensors = current.map((line) => ({
-          ...line,
-          value: 0,
-          valuesByStep: line.figures[figure],
-        }));
-        groups = countingGroups(kind, sensors, this.rule);
-      }
-      values[step] = combinedValue(kind, groups, valueAt) / storageScale;
+    this.stretches ??= this.findStretches();
+    for (const { from, to, groups } of this.stretches) {
+      const columnOf = ({ figures }: SteppedLine) => figures[figure].subarray(from, to);
+      const columns = groups.map((group) => group.map(columnOf));
+      const combined = combinedColumn(kind, columns);
+      for (let step = from; step < to; step++)
+        values[step] = (combined[step - from] as number) / storageScale;
     }
     return values;
   }
 
+  /**
+   * Cuts the chart wherever a sensor starts or stops having values, and leaves out the gaps. A year
+   * has thousands of steps but few stretches, so we only decide once for each which sensors count.
+   */
+  private findStretches(): readonly Stretch[] {
+    const { axis, lines, rule } = this;
+    const edges = new Set([0, countSteps(axis)]);
+    for (const { mean } of lines.map(({ figures }) => figures)) {
+      for (let step = 1; step < mean.length; step++)
+        if (Number.isNaN(mean[step]) !== Number.isNaN(mean[step - 1])) edges.add(step);
+    }
+
+    const sorted = [...edges].sort((left, right) => left - right);
+    return sorted.slice(1).flatMap((to, index) => {
+      const from = sorted[index] as number;
+      const groups = countingGroups(axis.kind, this.listMeasuring(from), rule);
+      return groups.length === 0 ? [] : { from, to, groups };
+    });
+  }
+
   /** Whether a sensor sent a reading during a step. */
   hasReading(step: number): boolean {
-    if (this.fallback && this.countingAt(step).length === 0) return this.fallback.hasReading(step);
+    if (this.fallback && this.listMeasuring(step).length === 0)
+      return this.fallback.hasReading(step);
 
     return this.lines.some(({ figures }) => (figures.counts[step] ?? 0) > 0);
   }
 
-  /** Returns the sensors whose values are combined for a step. */
-  private countingAt(step: number): readonly SteppedLine[] {
-    const { lines } = this;
-    const hasValue = ({ figures }: SteppedLine) => !Number.isNaN(figures.mean[step]);
-    if (lines.every((line) => !line.isRemoved && hasValue(line))) return lines;
-
-    // The last value of a removed node must not hide the values of its replacement.
-    const measured = lines.filter(hasValue);
-    const notRemoved = measured.filter(({ isRemoved }) => !isRemoved);
-    if (notRemoved.length > 0 || measured.length === 0) return notRemoved;
-
-    // Only removed sensors have a value, as when a replacement was later removed too. Use those
-    // that were still reporting at this step, or else the one that stopped last.
-    const atMs = startOfStep(this.axis, step);
-    const sinceMs = Math.min(atMs, Math.max(...measured.map(({ lastMs }) => lastMs)));
-    return measured.filter(({ lastMs }) => lastMs >= sinceMs);
+  /** Returns the sensors that have a value in a step, each of them once. */
+  private listMeasuring(step: number): readonly SteppedLine[] {
+    const measuring = this.lines.filter(({ figures }) => !Number.isNaN(figures.mean[step]));
+    const isFromOwnPi = (name: string) =>
+      measuring.some(({ sensor, isMisplaced }) => sensor === name && !isMisplaced);
+    return measuring.filter(({ sensor, isMisplaced }) => !isMisplaced || !isFromOwnPi(sensor));
   }
-}
-
-function areSame(lines: readonly SteppedLine[], others: readonly SteppedLine[]): boolean {
-  return lines.length === others.length && lines.every((line, index) => line === others[index]);
 }
 
 /**
@@ -304,14 +293,16 @@ function listValidPeriods(run: SensorRun) {
 
 /**
  * Returns when the value of a bucket stops being valid, on this node's clock. Sensors only report
- * changes, so a value lasts until it is stale, its device fails, or an excluded period begins.
+ * changes, so a value lasts until it is stale, its device fails or is removed, or an excluded period
+ * begins.
  */
 function validUntilMs(run: SensorRun, startMs: Millis): Millis {
   // Rows that were imported from an export have no hold time, because they state their duration.
   const staleMs = startMs + run.lengthMs + (run.holdMs === 0 ? 0 : freshMs(run.holdMs));
   const failureMs = run.failures.length > 0 ? nextFailureMs(run, startMs) : Infinity;
   const excludedMs = run.excluded.length > 0 ? nextExclusionMs(run, startMs) : Infinity;
-  return Math.min(staleMs, failureMs, excludedMs) + run.shiftMs;
+  const removedMs = Math.max(run.removedMs, startMs + run.lengthMs);
+  return Math.min(staleMs, failureMs, excludedMs, removedMs) + run.shiftMs;
 }
 
 /**

@@ -12,12 +12,13 @@
 // then combines the series.
 
 import type { NodeId } from "#base/id";
+import { getOrCreate } from "#base/maps";
 import type { Kind } from "#base/readings/kind";
 import { freshMs } from "#base/readings/validity";
 import { HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
 import { channelOf, deviceOfSensor } from "../devices/shared/device-id.ts";
 import type { RoomRules } from "../rooms/combining-rules.ts";
-import type { RoomRule } from "../rooms/room-rule.ts";
+import { byRank, type RoomRule } from "../rooms/room-rule.ts";
 import { type BucketRun, ChartSteps, type HistoryRow, type SensorLine } from "./chart-steps.ts";
 import type { ExcludedSpans } from "./exclusions/excluded-spans.ts";
 import type { OriginClocks } from "./origin-clocks.ts";
@@ -84,8 +85,12 @@ interface ChartParts {
   readonly clocks: OriginClocks;
   /** The rules for combining the sensors of a room, the same as for its present value. */
   readonly rules?: RoomRules;
-  /** Whether the Pi or the device was removed, or the Pi no longer has the device. */
-  isRemoved?(node: NodeId, sensor: string): boolean;
+  /** Returns when the device or its Pi was removed, or Infinity. */
+  removedMs(series: SeriesName): Millis;
+  /** Whether someone has added the sensor's device, so that its ID is unique in the whole office. */
+  wasAdded(sensor: string): boolean;
+  /** Whether the device belongs to another Pi than the one that has reported a series. */
+  isMisplaced?(series: SeriesName): boolean;
   /** Yields to the event loop, so that other work isn't blocked. */
   pause(): Promise<void>;
   excluded(series: SeriesName): ExcludedSpans;
@@ -98,6 +103,9 @@ export class Charts {
 
   /** Returns the periods in which a series has no valid readings, in the time of the chart. */
   readonly excluded = (series: SeriesName): ExcludedSpans => this.parts.excluded(series);
+
+  /** Returns the time after which a series' last reading is no longer repeated, or Infinity. */
+  readonly removedMs = (series: SeriesName): Millis => this.parts.removedMs(series);
 
   /** Returns a point for each step that has a value. */
   async draw(query: HistoryQuery): Promise<readonly ChartPoint[]> {
@@ -124,17 +132,20 @@ export class Charts {
     const rule = pastRule ?? (rules && room !== undefined ? rules(room, kind) : { nodes: [] });
 
     const lines = new Map<string, SensorLine>();
-    for (const state of this.seriesOf(query)) {
+    const piOfDevice = new Map<string, NodeId>();
+    for (const state of sortByRank(this.seriesOf(query), rule)) {
       const { origin, sensor } = state.name;
       if (device === undefined && rule.counts?.(sensor) === false) continue;
 
-      const isRemoved = this.parts.isRemoved?.(origin, sensor) ?? false;
-      // The readings of a requested device, or of a wireless or push sensor (only those have a
-      // `homeOf`), form one line whichever Pi has reported them, although removed sources stay
-      // separate. Other sensors get a line for each Pi.
-      const mergesPis = device !== undefined || Boolean(rule.homeOf?.(sensor));
-      const key = `${mergesPis ? isRemoved : origin} ${sensor}`;
-      const line = lines.get(key) ?? { node: origin, sensor, isRemoved, runs: [] };
+      // An added device is one and the same, whichever Pis have reported it. So it forms one line,
+      // even after it has moved, or its Pi was replaced. Other sensors get a line for each Pi.
+      const mergesPis = device !== undefined || this.parts.wasAdded(sensor);
+      const node = mergesPis
+        ? getOrCreate(piOfDevice, deviceOfSensor(sensor), () => origin)
+        : origin;
+      const isMisplaced = this.parts.isMisplaced?.(state.name) ?? false;
+      const key = `${node} ${sensor} ${isMisplaced}`;
+      const line = getOrCreate(lines, key, () => ({ node, sensor, isMisplaced, runs: [] }));
       // A window is the chart's period on the reporting Pi's clock, which is off by `shiftMs`.
       for (const window of this.parts.clocks.windows(origin, query.fromMs, query.toMs)) {
         const { shiftMs } = window;
@@ -144,15 +155,24 @@ export class Charts {
         const stored = await this.readWithLookBack(state, { ...query, ...window });
         const found = await this.withoutExcluded(state, stored, excluded);
         const failures = await this.readFailures(state, { ...query, ...window });
-        line.runs.push(...found.map((run) => ({ ...run, failures, excluded, shiftMs })));
+        const removedMs = this.removedMs(state.name) - shiftMs;
+        line.runs.push(...found.map((run) => ({ ...run, failures, excluded, removedMs, shiftMs })));
       }
 
-      lines.set(key, line);
       await this.parts.pause();
     }
 
     const measured = new ChartSteps(query, [...lines.values()], rule);
     return imported ? measured.fillGapsFrom(await imported.steps(query, rule)) : measured;
+  }
+
+  /** Counts a series' readings in a period of whole hours on its origin's clock, even excluded ones. */
+  async countReadings(state: SeriesState, [fromMs, toMs]: Span): Promise<number> {
+    let count = 0;
+    for (const { buckets } of await this.read(state, { fromMs, toMs, stepMs: MINUTE_MS })) {
+      for (let index = 0; index < buckets.length; index++) count += buckets.get(index).count;
+    }
+    return count;
   }
 
   /** Lists the periods in which a subject has measured or imported readings, sorted by start. */
@@ -287,6 +307,16 @@ export class Charts {
     const opened = new Set(open.map(({ startMs }) => startMs));
     return [...stored.filter(({ startMs }) => !opened.has(startMs)), ...open];
   }
+}
+
+/** Sorts series by the rank of their Pis, so that all Pis draw them in the same order. */
+function sortByRank(series: readonly SeriesState[], rule: RoomRule): readonly SeriesState[] {
+  const sensors = series.map((state) => ({
+    state,
+    node: state.name.origin,
+    sensor: state.name.sensor,
+  }));
+  return sensors.sort(byRank(rule, sensors)).map(({ state }) => state);
 }
 
 /**

@@ -9,13 +9,13 @@ import { equalBytes, fromUtf8, utf8 } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
 import { DAY_MS, type Millis } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
-import type { Charts } from "./charts.ts";
+import type { Charts, Span } from "./charts.ts";
 import type { CatchUp } from "./exchange/catch-up.ts";
 import { NO_ROOM } from "./readings.ts";
 import type { Recorder } from "./recorder.ts";
 import type { HistoryFile } from "./storage/file-port.ts";
 import type { SeriesName } from "./storage/segment.ts";
-import type { Tier } from "./storage/tiers.ts";
+import { spanStart, type Tier } from "./storage/tiers.ts";
 
 /**
  * The tiers from the worst to the best. The "quality" of a Pi's day is the position of its best
@@ -62,6 +62,30 @@ export class HistoryDays {
   storedQuality(pi: NodeId, dayMs: Millis): number {
     const isStored = (tier: Tier) => this.catchUp.hasRange(pi, tier, dayMs, dayMs + DAY_MS);
     return QUALITIES.findLastIndex(isStored) + 1;
+  }
+
+  /**
+   * Returns a text that changes whenever a Pi's readings of a day change, without reading them.
+   * Returns undefined if there is no such shortcut, because the day is still being exchanged.
+   */
+  versionOf(pi: NodeId, dayMs: Millis): string | undefined {
+    const { inventory } = this.catchUp;
+    const tier = QUALITIES.findLast((candidate) =>
+      inventory.isPublished(pi, candidate, dayMs, dayMs + DAY_MS),
+    );
+    if (tier === undefined) return "none";
+    if (tier === "raw") return undefined;
+
+    return inventory.versionOf({ origin: pi, tier, startMs: spanStart(tier, dayMs) })?.toString(36);
+  }
+
+  /** Counts a Pi's stored readings in a period of whole hours. The count is the same in all tiers. */
+  async countReadings(pi: NodeId, period: Span): Promise<number> {
+    let count = 0;
+    for (const state of this.recorder.index.ofOrigin(pi)) {
+      count += await this.charts.countReadings(state, period);
+    }
+    return count;
   }
 
   /** Returns the saved summary of a day, or undefined if it is missing or damaged. */

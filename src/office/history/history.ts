@@ -1,7 +1,7 @@
 // The service through which the API and other features use the history. It connects these parts:
 // - `Recorder` stores readings as they arrive.
-// - `Publisher` announces hashes of this node's completed history.
-// - `CatchUp` fetches missed readings from peers.
+// - `CatchUp` fetches the readings that this node lacks from its peers.
+// - `GiveBack` publishes or offers the readings that only this node has.
 // - `Charts` turns stored readings into points, and `HistoryDays` provides them to reports.
 // - `Imports` manages imported readings.
 //
@@ -20,7 +20,7 @@ import type { FeatureContext } from "#feature/feature";
 import { instant } from "#feature/fields";
 import { Refused } from "#feature/operation";
 import type { Copyable } from "#mesh/store/port";
-import { mayReport } from "../devices/devices.ts";
+import { mayReport, wasEverAdopted } from "../devices/devices.ts";
 import { deviceOfSensor } from "../devices/shared/device-id.ts";
 import { readingsIn, type StoredReading } from "../devices/stored-readings.ts";
 import { sampleTable, sharedSamplesTable } from "../devices/tables.ts";
@@ -32,6 +32,7 @@ import type { ChartPoint, HistoryQuery, Span, Subject } from "./charts.ts";
 import { Charts } from "./charts.ts";
 import { HistoryDays } from "./days.ts";
 import { CatchUp, type Gap } from "./exchange/catch-up.ts";
+import { GiveBack } from "./exchange/give-back.ts";
 import { Inventory } from "./exchange/inventory.ts";
 import { Publisher } from "./exchange/publisher.ts";
 import { SegmentServer } from "./exchange/segment-server.ts";
@@ -40,6 +41,7 @@ import { excludedSpans } from "./exclusions/excluded-spans.ts";
 import { Imports } from "./imports/imports.ts";
 import { OriginClocks } from "./origin-clocks.ts";
 import { CHECK_MS, FLUSH_MS, Recorder } from "./recorder.ts";
+import { countedForRoom, isMisplaced, rememberCounting, removedMs } from "./removed-sensors.ts";
 import { drawChart, readRows } from "./rows.ts";
 import type { HistorySpaceDocument, SegmentDocument } from "./schemas.ts";
 import { Slices } from "./slices.ts";
@@ -73,8 +75,8 @@ export class History implements Service {
   private readonly recorder: Recorder;
   private readonly charts: Charts;
   private readonly slices: Slices;
-  private readonly publisher: Publisher;
   private readonly catchUp: CatchUp;
+  private readonly giveBack: GiveBack;
   /** The removed nodes that `closeRemoved` has already handled. */
   private readonly closed = new Set<NodeId>();
   /** Resolves when the last chart in the queue has been drawn, or has failed. */
@@ -83,7 +85,6 @@ export class History implements Service {
   private readonly verified: VerifiedSpans;
   /** The result of `describeDamage` when the inventory was last built. */
   private knownDamage = "";
-  private hasAddedStored = false;
   private isStopped = false;
 
   constructor(
@@ -109,8 +110,8 @@ export class History implements Service {
       clock,
       retention,
       isAwaited: (span) => this.catchUp.isAwaited(span),
-      onSealed: (tier, startMs) => this.publisher.add(tier, startMs),
-      onReopened: (tier, startMs) => this.catchUp.noteReopened(tier, startMs),
+      keptFromMs: (origin, tier) => this.catchUp.inventory.keptFromMs(origin, tier),
+      onChanged: (span) => this.catchUp.inventory.noteStored(span),
       // A series has ended if its sensor was deleted or wired to another Pi, or if none of its Pi's
       // latest readings belongs to it.
       hasEnded: ({ origin, sensor, kind, room }) => {
@@ -130,9 +131,9 @@ export class History implements Service {
 
     const { recorder } = this;
     const segmentServer = new SegmentServer(recorder.index, file, segments, hash);
-    this.publisher = new Publisher(context, segmentServer, retention);
+    const publisher = new Publisher(context, retention);
     this.verified = new VerifiedSpans(context.random, segmentServer, segments);
-    const { publisher, verified } = this;
+    const { verified } = this;
     const inventory = new Inventory(
       context,
       recorder,
@@ -141,25 +142,38 @@ export class History implements Service {
       retention,
       verified,
     );
-    this.catchUp = new CatchUp(context, recorder, segmentServer, inventory);
-    this.imports = new Imports(context, file, this.catchUp.requests);
+    this.catchUp = new CatchUp(context, recorder, segmentServer, inventory, publisher);
+    const { requests } = this.catchUp;
+    this.giveBack = new GiveBack(context, {
+      recorder,
+      segmentServer,
+      inventory,
+      publisher,
+      requests,
+    });
+    this.imports = new Imports(context, file, requests);
 
     const stored = {
       index: recorder.index,
       segments,
       pause: () => pause(timers, 0),
       excluded: (series: SeriesName) => excludedSpans(replica, series),
+      removedMs: (series: SeriesName) => removedMs(replica, series),
+      wasAdded: (sensor: string) => wasEverAdopted(replica, deviceOfSensor(sensor)),
     };
     this.charts = new Charts({
       ...stored,
       clocks: recorder.clocks,
-      rules: (room, kind) => use(roomsFeature).ruleOf(room, kind),
-      isRemoved: (node, sensor) => replica.isRetired(node) || !mayReport(replica, node, sensor),
+      rules: (room, kind) => ({
+        ...use(roomsFeature).ruleOf(room, kind),
+        counts: (sensor) => countedForRoom(replica, sensor, kind),
+      }),
+      isMisplaced: (series) => isMisplaced(replica, series),
       imported: this.imports.charts,
     });
 
     // The summaries of days are stored permanently, so they must not depend on the current clock
-    // corrections, room rules or removed devices.
+    // corrections, room rules or wiring.
     const unadjustedCharts = new Charts({ ...stored, clocks: new OriginClocks() });
     this.days = new HistoryDays(context, file, recorder, this.catchUp, unadjustedCharts);
   }
@@ -361,14 +375,12 @@ export class History implements Service {
     this.checkDamage();
     this.catchUp.inventory.refresh();
     this.recorder.check();
-    this.publisher.publish();
-    this.imports.check();
-
-    // Wait for the office's retention, and for our own hashes in case a power cut has lost them.
-    if (!this.hasAddedStored && !this.catchUp.isSynchronising()) {
-      this.hasAddedStored = true;
-      this.slices.run(this.publisher.addStored());
+    // Until a node has synchronised, it may not even know what it has published itself.
+    if (!this.catchUp.isSynchronising()) {
+      this.giveBack.check();
+      rememberCounting(this.context);
     }
+    this.imports.check();
 
     Promise.all([this.catchUp.openHours.fillUrgent(), this.catchUp.run()]).catch(
       (error: unknown) => {
@@ -388,6 +400,8 @@ export class History implements Service {
       this.catchUp.inventory.noteChanged(origin);
       // No more readings will come, so all hours are over. Peers may have some that we missed.
       this.recorder.noteClosed(origin, Number.MAX_SAFE_INTEGER);
+      this.recorder.checkRollUps(origin);
+      this.recorder.clocks.forget(origin);
       this.catchUp.openHours.suspect(origin);
     }
   }

@@ -53,6 +53,11 @@ export class OriginClocks {
     }
   }
 
+  /** Forgets the offset of a removed origin. A Pi that joins later could never learn it. */
+  forget(origin: NodeId): void {
+    this.shifts.delete(origin);
+  }
+
   /**
    * Returns the ranges on the origin's clock in which to look for the readings of a chart's range.
    */

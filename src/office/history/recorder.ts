@@ -11,6 +11,9 @@
 //   hours.
 // - Segments beyond the retention limits are deleted ("trimmed").
 //
+// Stored segments only grow. Whether a segment was closed, rolled up or fetched from a peer, `store`
+// merges it with the stored one.
+//
 // Clocks can differ, so the times at which another node writes decide when its hour is over. Long
 // jobs are generators, which `Slices` can pause at each `yield`.
 //
@@ -23,11 +26,12 @@ import type { Entry } from "#mesh/protocol/replica/entry";
 import { OriginClocks } from "./origin-clocks.ts";
 import { encodeJournal, JournalBlock, newReadings } from "./readings.ts";
 import type { Slices, Steps } from "./slices.ts";
-import type { SegmentId, SegmentRow } from "./storage/file-port.ts";
+import type { SegmentId } from "./storage/file-port.ts";
 import type { Segment, SeriesName } from "./storage/segment.ts";
+import { type Addition, emptySegment, segmentOfOpenHour } from "./storage/segment-store.ts";
 import { type HistoryLimit, SeriesIndex, type SeriesState } from "./storage/series-index.ts";
 import { Space, type SpaceParts } from "./storage/space.ts";
-import { coarserThan, PLANS, type SpanId, spanStart, TIERS, type Tier } from "./storage/tiers.ts";
+import { PLANS, type SpanId, spanStart, TIERS, type Tier } from "./storage/tiers.ts";
 
 /** How often new readings are written to the SD card. A power cut loses the unwritten ones. */
 export const FLUSH_MS = MINUTE_MS;
@@ -61,19 +65,17 @@ export interface RecorderParts extends Omit<SpaceParts, "index" | "clocks"> {
   readonly slices: Slices;
   /** Whether peers may still send the span, or one that it is rolled up from. */
   isAwaited(span: SpanId): boolean;
-  /** Called when one of this node's own spans has been closed, so its hash can be published. */
-  onSealed(tier: Tier, startMs: Millis): void;
-  /** Called when one of this node's own roll-ups was deleted in order to create it again. */
-  onReopened(tier: Tier, startMs: Millis): void;
+  /** Returns the start of an origin's oldest span that the retention keeps. */
+  keptFromMs(origin: NodeId, tier: Tier): Millis;
+  /** Called when a span's stored segments have changed, so that its hash has changed too. */
+  onChanged(span: SpanId): void;
   /** Whether no more readings will come, because the device was removed or moved. */
   hasEnded(series: SeriesName): boolean;
   onLimit(limit: HistoryLimit, series: SeriesName): void;
 }
 
-interface ClosedHour {
-  readonly state: SeriesState;
-  readonly row: SegmentRow;
-  /** How many readings the open hour had when the row was created. */
+interface ClosedHour extends Addition {
+  /** How many readings the open hour had when the segment was created. */
   readonly size: number;
 }
 
@@ -94,8 +96,6 @@ export class Recorder {
   private blocks = 0;
   /** The number of readings in the journal whose hours are already closed. */
   private closedReadings = 0;
-  /** The starts of this node's own closed hours for which `onSealed` hasn't been called yet. */
-  private readonly unreportedHours = new Set<Millis>();
   private isLoaded = false;
   /** The numbers of the series that may have something to roll up or trim. */
   private readonly dueSeries = new Set<number>();
@@ -197,6 +197,11 @@ export class Recorder {
     return origin === self ? clock.wallMs() : this.latest.get(origin);
   }
 
+  /** Whether this node is still collecting readings for a span. Only an hour can be open. */
+  isOpen({ origin, tier, startMs }: SpanId): boolean {
+    return tier === "raw" && this.index.ofOrigin(origin).some(({ open }) => open.has(startMs));
+  }
+
   /** Appends the readings that arrived since the last flush to the journal. */
   flush(): void {
     if (this.hasLostBlock) this.rewriteJournal();
@@ -232,39 +237,25 @@ export class Recorder {
   }
 
   /**
-   * Deletes the roll-up that contains a changed segment, so that it is created again. The roll-up
-   * is kept if some of the segments that it was made from may have been deleted.
+   * Merges segments of one tier into the file, and into the roll-ups that cover them, in one commit.
+   * Returns false if the file can't be written.
    */
-  segmentChanged({ series, tier, startMs }: SegmentId): void {
-    this.dueSeries.add(series);
-    this.space.noteStored({ tier, startMs });
+  store(additions: readonly Addition[]): boolean {
+    const { file, segments, onChanged } = this.parts;
+    const put = segments.merge(additions, (state) => this.sealFor(state));
+    // Reading the stored segments may have revealed that the file is damaged.
+    this.restoreLostFile();
+    const isSaved = this.index.saveWith(file, { put });
+    this.restoreLostFile();
+    if (!isSaved) return false;
 
-    const coarser = coarserThan(tier);
-    if (coarser === undefined) return;
-
-    const isOwn = this.index.get(series)?.name.origin === this.parts.self;
-    const fromMs = spanStart(coarser, startMs);
-    const rollUp = this.parts.file.head({ series, tier: coarser, startMs: fromMs });
-    // Another node's sealed roll-up matches the hash that it published, so only our own can be
-    // outdated despite its seal.
-    const isStale = rollUp?.seal === "open" || (isOwn && rollUp?.seal === "sealed");
-    if (!isStale || !this.hasAllSince(series, tier, fromMs)) return;
-    if (this.space.isDeleted({ tier, startMs: fromMs }, PLANS[coarser].spanMs)) return;
-
-    this.parts.file.commit({ drop: [rollUp] });
-    if (isOwn) this.parts.onReopened(coarser, fromMs);
-  }
-
-  /**
-   * Whether the retention limit can't have deleted any segment from `startMs` on. That is the case
-   * if an older segment still exists, or if the limit hasn't been reached.
-   */
-  private hasAllSince(series: number, tier: Tier, startMs: Millis): boolean {
-    const { file, retention } = this.parts;
-    const heads = file.heads({ series, tier });
-    const [oldest] = heads;
-    const hasOlder = oldest !== undefined && oldest.startMs < startMs;
-    return hasOlder || heads.length < retention()[tier];
+    for (const { series, tier, startMs } of put) {
+      const { origin } = (this.index.get(series) as SeriesState).name;
+      this.dueSeries.add(series);
+      this.space.noteStored({ tier, startMs });
+      onChanged({ origin, tier, startMs });
+    }
+    return true;
   }
 
   private *runChecks(): Steps {
@@ -289,16 +280,11 @@ export class Recorder {
   private *closeHours(): Steps {
     let closed: ClosedHour[] = [];
     const commit = (): boolean => {
-      const put = closed.map(({ row }) => row);
-      const isSaved = this.index.saveWith(this.parts.file, { put });
-      this.restoreLostFile();
-      if (!isSaved) return false;
+      if (!this.store(closed)) return false;
 
-      for (const { state, row, size } of closed) {
-        this.segmentChanged(row);
-        if (row.seal === "sealed") this.unreportedHours.add(row.startMs);
+      for (const { state, segment, size } of closed) {
         // If a reading arrived in the meantime, the hour is closed again in the next run.
-        if (state.open.get(row.startMs)?.size === size) this.dropOpen(state, row.startMs);
+        if (state.open.get(segment.startMs)?.size === size) this.dropOpen(state, segment.startMs);
       }
       closed = [];
       return true;
@@ -306,13 +292,10 @@ export class Recorder {
 
     for (const state of this.index.all()) {
       for (const startMs of this.finishedHours(state)) {
-        if (this.isStoredSealed(state, startMs)) this.dropOpen(state, startMs);
         const open = state.open.get(startMs);
-        const segment = open && this.parts.segments.hour(state, startMs, open);
-        if (segment === undefined || open === undefined) continue;
+        if (open === undefined) continue;
 
-        const row = this.parts.segments.row(state, segment, this.sealFor(state));
-        closed.push({ state, row, size: open.size });
+        closed.push({ state, segment: segmentOfOpenHour(state, startMs, open), size: open.size });
         yield;
         if (closed.length < ROWS_PER_COMMIT) continue;
         if (!commit()) return;
@@ -321,9 +304,6 @@ export class Recorder {
     }
     if (closed.length > 0 && !commit()) return;
 
-    // Publish only after all series are done, or peers would fetch each half-closed state.
-    for (const startMs of this.unreportedHours) this.parts.onSealed("raw", startMs);
-    this.unreportedHours.clear();
     yield;
     this.index.recount();
     this.shortenJournal();
@@ -338,43 +318,26 @@ export class Recorder {
   /** Rolls up finished spans, and deletes old segments. */
   private *rollUpAndTrim(numbers: readonly number[]): Steps {
     const { file } = this.parts;
-    let put: SegmentRow[] = [];
     let drop: SegmentId[] = [];
-
-    const commit = () => {
-      if (put.length + drop.length === 0) return;
-      if (file.commit({ put, drop }).ok) {
-        for (const row of put) {
-          this.segmentChanged(row);
-          this.reportSealed(row);
-        }
-      }
-      put = [];
-      drop = [];
-    };
-
     for (const state of numbers.map((number) => this.index.get(number))) {
       if (state === undefined) continue;
-      for (const row of this.createRollUps(state)) {
-        if (row !== undefined) put.push(row);
-        yield;
-      }
+
+      yield* this.rollUp(state);
       drop.push(...this.findSurplus(state));
-      // Segments that are written together share one or two pages.
-      if (put.length >= ROWS_PER_COMMIT || drop.length >= DROPS_PER_COMMIT) {
-        commit();
-        yield* this.space.free();
+      if (drop.length >= DROPS_PER_COMMIT) {
+        file.commit({ drop });
+        drop = [];
       }
       yield;
     }
-    commit();
+
+    if (drop.length > 0) file.commit({ drop });
     yield;
   }
 
-  /** Yields a series' new roll-ups. In between, it yields undefined to let the caller pause. */
-  private *createRollUps(state: SeriesState): IterableIterator<SegmentRow | undefined> {
-    const { file, segments } = this.parts;
-    let hasNew = false;
+  /** Rolls up a series' finished spans, first to minutes and then to hours. */
+  private *rollUp(state: SeriesState): Steps {
+    const { file, isAwaited } = this.parts;
     for (const tier of TIERS) {
       for (const startMs of file.unrolled(state.number, tier)) {
         if (!this.isFinished(state, startMs + PLANS[tier].spanMs, ROLL_UP_DELAY_MS)) continue;
@@ -382,38 +345,36 @@ export class Recorder {
         // early roll-up holds the deleted part.
         const id = { series: state.number, tier, startMs };
         if (this.space.isDeleted(id) && file.head(id) === undefined) continue;
-        if (this.parts.isAwaited({ origin: state.name.origin, tier, startMs })) continue;
+        if (isAwaited({ origin: state.name.origin, tier, startMs })) continue;
 
-        // Run the roll-up to its end, and pause whenever it does.
-        const segment = yield* segments.rollUpSpan(state, tier, startMs);
-        if (segment === undefined) continue;
-        hasNew = true;
-        yield segments.row(state, segment, this.sealFor(state));
+        this.store([{ state, segment: emptySegment(state, tier, startMs) }]);
+        yield;
+        yield* this.space.free();
       }
-      // The next tier has to wait for the next run, when these roll-ups are in the file.
-      if (hasNew) return;
     }
   }
 
-  /** Returns the segments of a series that exceed its retention limits and can be deleted now. */
-  private findSurplus({ number: series }: SeriesState): readonly SegmentId[] {
-    const { file, retention } = this.parts;
-    return TIERS.flatMap((tier) =>
-      file.surplus(series, tier, retention()[tier]).map((startMs) => ({ series, tier, startMs })),
-    );
+  /** Returns the segments of a series that the retention no longer keeps, and a roll-up contains. */
+  private findSurplus({ number: series, name }: SeriesState): readonly SegmentId[] {
+    const { file, keptFromMs } = this.parts;
+    return TIERS.flatMap((tier) => {
+      const starts = file.surplus(series, tier, keptFromMs(name.origin, tier));
+      return starts.map((startMs) => ({ series, tier, startMs }));
+    });
   }
 
   /** Deletes series that have ended, oldest first, while there are nearly too many series. */
   private *forgetEnded(): Steps {
-    const { file, hasEnded } = this.parts;
+    const { self, file, hasEnded, onChanged } = this.parts;
     for (const state of this.index.all()) {
       if (!this.index.isEvictable(state) || !hasEnded(state.name)) continue;
 
       const heads = TIERS.flatMap((tier) => file.heads({ series: state.number, tier }));
       if (file.commit({ forget: state.number }).ok) {
-        // Publish new hashes. The old ones cover the deleted segments, so peers could no longer
-        // fetch those spans.
-        for (const head of heads) if (head.seal === "sealed") this.reportSealed(head);
+        // Our own spans need new hashes. The old ones cover the deleted segments, so peers could no
+        // longer fetch those spans.
+        const own = state.name.origin === self ? heads : [];
+        for (const { tier, startMs } of own) onChanged({ origin: self, tier, startMs });
         this.index.forget(state);
       }
       yield;
@@ -479,11 +440,6 @@ export class Recorder {
     return latestMs >= endMs + (name.origin === this.parts.self ? 0 : graceMs);
   }
 
-  private reportSealed({ series, tier, startMs }: SegmentId): void {
-    const origin = this.index.get(series)?.name.origin;
-    if (origin === this.parts.self) this.parts.onSealed(tier, startMs);
-  }
-
   /** Only the origin knows that a segment is complete. Others must first compare its hash. */
   private sealFor({ name }: SeriesState): "sealed" | "open" {
     return name.origin === this.parts.self ? "sealed" : "open";
@@ -495,11 +451,8 @@ export class Recorder {
    */
   private isSealed(state: SeriesState, atMs: Millis): boolean {
     const startMs = spanStart("raw", atMs);
-    return !state.open.has(startMs) && this.isStoredSealed(state, startMs);
-  }
+    if (state.open.has(startMs) || state.name.origin === this.parts.self) return false;
 
-  private isStoredSealed({ number, name }: SeriesState, startMs: Millis): boolean {
-    if (name.origin === this.parts.self) return false;
-    return this.parts.file.head({ series: number, tier: "raw", startMs })?.seal === "sealed";
+    return this.parts.file.head({ series: state.number, tier: "raw", startMs })?.seal === "sealed";
   }
 }

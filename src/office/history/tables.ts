@@ -6,7 +6,7 @@
 //
 // The history of a removed Pi must remain verifiable. The `kept` hook therefore copies its hashes
 // from `historyTable` to `removedHistoryTable`, and `lastHistoryTable` says which copies are
-// genuine.
+// genuine. What the other Pis have beyond those hashes, they publish in `lateHistoryTable`.
 
 import * as v from "valibot";
 import { equalBytes } from "#base/bytes/bytes";
@@ -22,6 +22,7 @@ import { lwwMap } from "#mesh/tables/lww-map";
 import { singleWriterTable } from "#mesh/tables/single-writer-table";
 import type { ToWrite } from "#mesh/tables/table";
 import { EXAMPLE_ID, ID_PATTERN } from "../access/schemas.ts";
+import { countingSchema } from "../devices/schemas.ts";
 import { HASH_BYTES } from "./exchange/manifest.ts";
 import { EXCLUSION_NOTE_LENGTH_MAX } from "./shared/exclusion-note.ts";
 import { IMPORT_NAME_LENGTH_MAX } from "./shared/import-limits.ts";
@@ -71,6 +72,27 @@ export const lastHistoryTable = lwwMap({
   example: { key: EXAMPLE_KEY, value: [] },
   // Removing a Pi writes this table, and must also work on a Pi whose storage is full.
   usesReserve: true,
+});
+
+/**
+ * The hash of a removed Pi's span in hexadecimal, if the Pi had published less of that span or
+ * nothing at all, as with its last hour. Any Pi that has more of the span can replace the hash.
+ */
+export const lateHistoryTable = lwwMap({
+  name: "late-history",
+  key: keyOfParts({ tier: wordKey<Tier>(TIERS), index: numberKey(), node: nodeKey }),
+  schema: v.pipe(v.string(), v.regex(/^[0-9a-f]{64}$/)),
+  log: "never",
+  example: { key: { tier: "raw", index: 490_000, node: EXAMPLE_KEY }, value: "0".repeat(64) },
+});
+
+/** The last setting `counts_for_room` of each device that has one. See `removed-sensors.ts`. */
+export const lastCountingTable = lwwMap({
+  name: "last-counting",
+  key: textKey((id) => id !== ""),
+  schema: countingSchema,
+  log: "never",
+  example: { key: "fridge", value: false },
 });
 
 const wallMs = v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(WALL_MS_MAX));
@@ -153,6 +175,8 @@ export const HISTORY_TABLES = [
   olderHistoryTable,
   removedHistoryTable,
   lastHistoryTable,
+  lateHistoryTable,
+  lastCountingTable,
   exclusionTable,
 ];
 

@@ -8,11 +8,14 @@ import { type Kind, propertiesOf } from "#base/readings/kind";
 import { compareTexts } from "#mesh/protocol/crdt/lattice";
 import { deviceOfSensor } from "../devices/shared/device-id.ts";
 
-/** The value of one sensor. Booleans are 1 and 0. */
-export interface SensorValue {
+interface Sensor {
   readonly node: NodeId;
   /** The key of the sensor: `ID` or `ID.PART`. */
   readonly sensor: string;
+}
+
+/** The value of one sensor. Booleans are 1 and 0. */
+export interface SensorValue extends Sensor {
   readonly value: number;
 }
 
@@ -43,7 +46,7 @@ const INSERTION_SORT_MAX = 16;
 /**
  * Returns a room's value for one kind of reading, or undefined without sensors. Everything that
  * shows or uses such a value calls this function, or its parts `countingGroups` and
- * `combinedValue`.
+ * `combinedColumn`.
  *
  * `reported` must only contain sensors that count for the room. A median is taken over devices. A
  * device with several channels counts once, with the median of its channels, so that a board with
@@ -58,7 +61,7 @@ export function roomValue<T extends SensorValue>(
   const [first, ...others] = groups.flat();
   if (first === undefined) return undefined;
 
-  const value = combinedValue(kind, groups, (sensor) => sensor.value);
+  const value = combinerOf(kind)(groups.map((group) => median(group.map(({ value }) => value))));
   if (propertiesOf(kind).combine === "median") return { value, from: [first, ...others] };
 
   // For all other kinds, the result comes from the sensors that have exactly this value.
@@ -71,7 +74,7 @@ export function roomValue<T extends SensorValue>(
  * count as one value. The result doesn't depend on the values, so a chart can reuse it for many
  * points in time.
  */
-export function countingGroups<T extends SensorValue>(
+export function countingGroups<T extends Sensor>(
   kind: Kind,
   reported: readonly T[],
   rule: RoomRule,
@@ -92,33 +95,53 @@ export function countingGroups<T extends SensorValue>(
   return (combine === "first" ? sorted.slice(0, 1) : sorted).map((sensor) => [sensor]);
 }
 
-/** Combines the result of `countingGroups`, which must not be empty. */
-export function combinedValue<T>(
+/**
+ * Combines the result of `countingGroups` for many points in time at once. Each sensor is given as
+ * a column of its values, and all columns have the same length. The result may be one of them.
+ */
+export function combinedColumn(
   kind: Kind,
-  groups: readonly (readonly T[])[],
-  read: (sensor: T) => number,
-): number {
-  const valueOfGroup = (group: readonly T[] = []) =>
-    group.length === 1 ? read(group[0] as T) : median(group.map(read));
-  if (groups.length === 1) return valueOfGroup(groups[0]);
-
-  const values = groups.map(valueOfGroup);
-  const { combine } = propertiesOf(kind);
-  if (combine === "median") return median(values);
-
-  // "any" takes the highest value. Booleans are 1 and 0, so that is 1 if any sensor says yes.
-  return combine === "any" ? Math.max(...values) : Math.min(...values);
+  groups: readonly (readonly Float64Array[])[],
+): Float64Array {
+  const columns = groups.map((group) => combineRows(group, median));
+  return combineRows(columns, combinerOf(kind));
 }
 
+function combineRows(columns: readonly Float64Array[], combine: (row: number[]) => number) {
+  const [first = new Float64Array(), second] = columns;
+  if (second === undefined) return first;
+
+  const combined = new Float64Array(first.length);
+  const row = columns.map(() => Number.NaN);
+  for (let index = 0; index < combined.length; index++) {
+    for (let column = 0; column < row.length; column++)
+      row[column] = columns[column]?.[index] as number;
+    combined[index] = combine(row);
+  }
+  return combined;
+}
+
+/** Returns the function that combines the values of a room's groups of sensors. */
+function combinerOf(kind: Kind): (values: number[]) => number {
+  const { combine } = propertiesOf(kind);
+  if (combine === "median") return median;
+
+  // "any" takes the highest value. Booleans are 1 and 0, so that is 1 if any sensor says yes.
+  return combine === "any" ? findHighest : findLowest;
+}
+
+const findHighest = (values: number[]) => Math.max(...values);
+const findLowest = (values: number[]) => Math.min(...values);
+
 /** Orders sensors by the arrival of their Pis, so that a new Pi does not change which is first. */
-function byRank({ nodes }: RoomRule, sensors: readonly SensorValue[]) {
+export function byRank({ nodes }: RoomRule, sensors: readonly Sensor[]) {
   // Only look up the nodes that these sensors belong to, because an office has many nodes.
   const ranks = new Map(sensors.map(({ node }) => [node, nodes.indexOf(node)]));
-  const rankOf = ({ node }: SensorValue) => {
+  const rankOf = ({ node }: Sensor) => {
     const rank = ranks.get(node) ?? -1;
     return rank === -1 ? nodes.length : rank;
   };
-  return (left: SensorValue, right: SensorValue) =>
+  return (left: Sensor, right: Sensor) =>
     rankOf(left) - rankOf(right) ||
     compareTexts(left.node, right.node) ||
     compareTexts(left.sensor, right.sensor);
@@ -141,5 +164,9 @@ function median(values: number[]): number {
   const middle = (values.length - 1) / 2;
   const low = values[Math.floor(middle)] ?? Number.NaN;
   const high = values[Math.ceil(middle)] ?? Number.NaN;
-  return low === high ? low : Number(((low + high) / 2).toFixed(DIGITS));
+  if (low === high) return low;
+
+  // `toFixed` is slow, and half of a whole number needs no rounding.
+  const mean = (low + high) / 2;
+  return Number.isInteger(low + high) ? mean : Number(mean.toFixed(DIGITS));
 }

@@ -12,6 +12,7 @@ import {
 } from "#mesh/protocol/crdt/pn-counter";
 import { compareWriteIds, replacing } from "#mesh/protocol/crdt/versioned-register";
 import { concurrentWrites, type StoredWrite } from "#mesh/tables/lww-map-write";
+import { checkLattice, three } from "./lattice-laws.ts";
 
 const ORIGINS = [1, 2, 3].map((byte) => nodeIdOfKey(new Uint8Array(32).fill(byte)));
 const origin = fc.constantFrom(...ORIGINS);
@@ -36,27 +37,6 @@ const write = fc
       edits: [],
     }),
   );
-
-/** Checks the laws of a lattice with three of its states. */
-function checkLattice<T>(lattice: Lattice<T>, states: fc.Arbitrary<readonly [T, T, T]>): void {
-  const { join, equals, empty } = lattice;
-  fc.assert(
-    fc.property(states, ([a, b, c]) => {
-      assert.ok(equals(join(a, join(b, c)), join(join(a, b), c)), "associative");
-      assert.ok(equals(join(a, b), join(b, a)), "commutative");
-      assert.deepEqual(join(a, b), join(b, a), "commutative to the last value");
-      assert.ok(equals(join(a, a), a), "idempotent");
-      assert.ok(equals(join(a, empty), a) && equals(join(empty, a), a), "neutral");
-      const above = join(a, b);
-      assert.ok(equals(join(above, a), above) && equals(join(above, b), above), "inflationary");
-    }),
-    { numRuns: 300 },
-  );
-}
-
-function three<T>(one: fc.Arbitrary<T>): fc.Arbitrary<readonly [T, T, T]> {
-  return fc.tuple(one, one, one);
-}
 
 type Step<O> =
   | { readonly type: "act"; readonly at: number; readonly what: O }

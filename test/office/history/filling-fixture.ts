@@ -64,7 +64,7 @@ export class FillingFixture extends HistoryFixture {
       const whole = [...stored, ...open]
         .flatMap(({ buckets }) => rollUp(buckets, "hour"))
         .filter(
-          ({ atMs, count }) => atMs >= startMs && atMs < endMs && count === this.readingsPerHour,
+          ({ atMs, count }) => atMs >= startMs && atMs < endMs && count >= this.readingsPerHour,
         );
       const hours = new Set(whole.map(({ atMs }) => atMs));
       return hours.size;

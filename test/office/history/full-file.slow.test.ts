@@ -47,7 +47,7 @@ test("every hour of the last four days is kept when clocks jump", async (t) => {
   }
 });
 
-test("a late reading does not replace a roll-up whose readings were deleted", async (t) => {
+test("a late reading joins a roll-up whose readings were deleted, and doesn't replace it", async (t) => {
   const fixture = fixtureOf(t, 110);
   fixture.runDays(4.25);
   const lateMs = fixture.clock.wallMs() - 19 * HOUR_MS + 1;

@@ -57,8 +57,11 @@ test("a replaced Pi's last value never hides its replacement's, even after both 
     fixture.clock.advance(MINUTE_MS);
   }
 
-  for (const node of [OTHER, second]) {
-    fixture.removed.add(node);
+  for (const [node, minutes] of [
+    [OTHER, 1],
+    [second, 3],
+  ] as const) {
+    fixture.removed.set(node, START_MS + minutes * MINUTE_MS);
     const points = await fixture.chart(START_MS, START_MS + 3 * MINUTE_MS, MINUTE_MS / 2);
     assert.deepEqual(
       points.map(({ mean }) => mean),

@@ -9,6 +9,7 @@ import { Slices } from "#office/history/slices";
 import type { HistoryFile } from "#office/history/storage/file-port";
 import { SqliteHistory } from "#office/history/storage/file-sqlite";
 import { SegmentStore } from "#office/history/storage/segment-store";
+import { keyOfSpan } from "#office/history/storage/tiers";
 import { idOf } from "../../support/example-views.ts";
 import { ManualClock } from "../../support/manual-time.ts";
 import { sampleOf } from "../../support/office-site.ts";
@@ -17,6 +18,8 @@ export const MINUTE_MS = 60_000;
 export const HOUR_MS = 60 * MINUTE_MS;
 /** Midnight. */
 export const START_MS = Date.UTC(2026, 2, 1);
+
+const RETENTION = { raw: 48, minute: 30, hour: 73 };
 
 const hash = (bytes: Uint8Array) => new Uint8Array(createHash("sha256").update(bytes).digest());
 
@@ -42,13 +45,13 @@ export function readingEntry(
 export class HistoryFixture {
   readonly clock = new ManualClock(START_MS);
   readonly logged: string[] = [];
-  /** The nodes that were removed from the mesh. */
-  readonly removed = new Set<NodeId>();
+  /** When each node was removed from the mesh. */
+  readonly removed = new Map<NodeId, number>();
   /** The sensors that were removed, and the limits that were reached. */
   readonly ended = new Set<string>();
   readonly limits = new Set<string>();
-  /** The tier of each span that was reported for publishing. */
-  readonly sealed: string[] = [];
+  /** The keys of the spans whose hashes have changed. */
+  readonly changed = new Set<string>();
   readonly self = idOf(1);
   readonly file: SqliteHistory;
   readonly recorder: Recorder;
@@ -78,10 +81,10 @@ export class HistoryFixture {
       segments,
       clock: this.clock,
       slices: new Slices(this.clock, timers),
-      retention: () => ({ raw: 48, minute: 30, hour: 73 }),
+      retention: () => RETENTION,
       isAwaited: () => false,
-      onReopened: () => {},
-      onSealed: (tier) => void this.sealed.push(tier),
+      keptFromMs: (origin, tier) => file.startsOf(origin, tier).at(-RETENTION[tier]) ?? 0,
+      onChanged: (span) => void this.changed.add(keyOfSpan(span)),
       hasEnded: ({ sensor }) => this.ended.has(sensor),
       onLimit: (limit) => void this.limits.add(limit),
     });
@@ -90,7 +93,8 @@ export class HistoryFixture {
       index,
       segments,
       clocks,
-      isRemoved: (node) => this.removed.has(node),
+      removedMs: ({ origin }) => this.removed.get(origin) ?? Infinity,
+      wasAdded: () => false,
       pause: async () => {},
       excluded: () => [],
     });

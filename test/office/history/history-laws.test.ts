@@ -8,7 +8,8 @@ import { decodeManifest, encodeManifest } from "#office/history/exchange/manifes
 import { decodeHistoryMessage, encodeHistoryMessage } from "#office/history/exchange/messages";
 import { fromPublished, PUBLISHED_MAX, toPublished } from "#office/history/exchange/publisher";
 import { decodeJournal, encodeJournal, OpenHour } from "#office/history/readings";
-import { type Bucket, bucketOf, mergeReadings, rollUp } from "#office/history/storage/bucket";
+import { type Bucket, bucketOf, rollUp } from "#office/history/storage/bucket";
+import { mergeReadings } from "#office/history/storage/merge";
 import { decodeSegment, encodeSegment, type Segment } from "#office/history/storage/segment";
 import { PLANS, type Tier } from "#office/history/storage/tiers";
 import { historyTable } from "#office/history/tables";

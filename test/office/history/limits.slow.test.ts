@@ -6,12 +6,15 @@ import test, { type TestContext } from "node:test";
 import { DIRECT_BYTES_MAX } from "#mesh/protocol/overlay/parameters";
 import { decodeManifest, encodeManifest } from "#office/history/exchange/manifest";
 import { decodeHistoryMessage, encodeHistoryMessage } from "#office/history/exchange/messages";
+import { Publisher } from "#office/history/exchange/publisher";
 import { SegmentServer } from "#office/history/exchange/segment-server";
 import { decodeJournal } from "#office/history/readings";
+import { Slices, type Steps } from "#office/history/slices";
 import { BUCKETS_MAX, SEGMENT_BYTES_MAX } from "#office/history/storage/segment";
 import { SegmentStore } from "#office/history/storage/segment-store";
 import { SERIES_PER_ORIGIN_MAX } from "#office/history/storage/series-index";
 import { simHash } from "../../simulator/trust.ts";
+import { MemoryOffice } from "../../support/memory-office.ts";
 import { HistoryFixture, HOUR_MS, readingEntry, START_MS } from "./history-fixture.ts";
 
 const SENSORS = Array.from({ length: SERIES_PER_ORIGIN_MAX }, (_, index) => `s${index}`);
@@ -112,12 +115,22 @@ test("the server lists a span's segments only once, however many requests fetch 
   assert.equal(mock.callCount(), 100);
 });
 
-test("an hour is published once, after it has been closed in all of its series", (context) => {
-  const { fixture, measure } = fixtureIn(context);
-  measure(SENSORS.slice(0, 100));
-  fixture.clock.advance(HOUR_MS);
-  fixture.runJobs();
-  assert.equal(fixture.sealed.length, 1);
+test("an hour is published once, after it has been closed in all of its series", async (context) => {
+  const office = new MemoryOffice(context);
+  const pi = await office.add("lab-pi", "lab");
+  for (const sensor of SENSORS.slice(0, 100)) pi.measure(20, { sensor });
+  await office.run(2_000);
+
+  // Pause after each series, as a slow Pi does, so that closing the hour takes several checks.
+  function runSlowly(job: Steps): void {
+    if (!job.next().done) pi.context.timers.set(100, () => runSlowly(job));
+  }
+  context.mock.method(Slices.prototype, "run", runSlowly);
+  const { mock } = context.mock.method(Publisher.prototype, "publish");
+  pi.host.parts.clock.step(HOUR_MS);
+  await office.run(20_000);
+
+  assert.equal(mock.calls.flatMap(({ arguments: [spans] }) => spans ?? []).length, 1);
 });
 
 test("an hour is published again when one of its series is deleted", (context) => {
@@ -125,13 +138,13 @@ test("an hour is published again when one of its series is deleted", (context) =
   measure(SENSORS);
   fixture.clock.advance(HOUR_MS);
   fixture.runJobs();
-  fixture.sealed.length = 0;
+  fixture.changed.clear();
 
   fixture.ended.add("s0");
   measure(["s1"]);
   fixture.clock.advance(HOUR_MS);
   fixture.runJobs();
-  assert.deepEqual(fixture.sealed, ["raw", "raw"], "the new hour, and the one before");
+  assert.equal(fixture.changed.size, 2, "the new hour, and the one before");
 });
 
 test("each run of the background jobs checks a few series, and later runs check the rest", (context) => {

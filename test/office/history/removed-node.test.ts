@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { HOUR_MS } from "#base/time/time";
 import { PUBLISHED_MAX, Publisher, toPublished } from "#office/history/exchange/publisher";
-import type { SegmentServer } from "#office/history/exchange/segment-server";
 import { historyTable } from "#office/history/tables";
 import type { MemoryPi } from "../../support/memory-office.ts";
 import { remove, TrustedOffice } from "../../trust/trusted-office.ts";
@@ -12,7 +11,7 @@ const hashes = (fill: number) =>
 
 /** Returns the first byte of each hash that a Pi trusts for another Pi's history. */
 function trustedHashes({ context }: MemoryPi, about: MemoryPi) {
-  const publisher = new Publisher(context, {} as SegmentServer, () => PUBLISHED_MAX);
+  const publisher = new Publisher(context, () => PUBLISHED_MAX);
   return publisher.publishedBy(about.host.id, "raw").map(({ hash }) => hash[0]);
 }
 

@@ -1,4 +1,4 @@
-// Fetches the history that this node lacks, because it is new or was offline.
+// Fetches the history that this node lacks, because it is new, was offline or has lost its data.
 // - The node that recorded a reading is its origin.
 // - The history has three tiers: "raw", "minute" and "hour". A roll-up summarises a finer tier in a
 //   coarser one.
@@ -10,12 +10,17 @@
 // own segments produce a different hash, we fetch the manifest, and then the segments that we lack.
 // Any peer can send them, because the hashes prove that they are genuine.
 //
-// Every node does this in the background, for the whole office. `inventory.ts` lists the spans, and
-// `verified-spans.ts` remembers across a restart which of them match. `open-hours.ts` handles the
-// spans that aren't closed yet.
+// Fetched segments are merged with ours, and never replace them. If our hash still differs after
+// that, we have more than is published, and `give-back.ts` offers our copy to the origin. The origin
+// fetches an offered copy in the same way, merges it, and publishes the new hash.
+//
+// Every node does this in the background, for the whole office, including its own readings.
+// `inventory.ts` lists the spans, and `verified-spans.ts` remembers across a restart which of them
+// match. `open-hours.ts` handles the spans that aren't closed yet.
 
 import { equalBytes, toHex } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
+import { setNewest } from "#base/maps";
 import { sample } from "#base/random";
 import { rendezvous } from "#base/rendezvous";
 import { pause } from "#base/time/deadline";
@@ -23,20 +28,22 @@ import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
 import type { Peer } from "#mesh/protocol/overlay/messages";
 import type { Entry } from "#mesh/protocol/replica/entry";
-import { isolatedMs, unreachedMs } from "../../nodes/contact.ts";
+import { isolatedMs } from "../../nodes/contact.ts";
 import { nodeViews } from "../../nodes/node-views.ts";
 import type { Span } from "../charts.ts";
 import type { Recorder } from "../recorder.ts";
 import { SLICE_MS_MAX } from "../slices.ts";
-import type { SegmentRow } from "../storage/file-port.ts";
+import type { HashedSpan } from "../storage/file-port.ts";
 import { decodePacked } from "../storage/segment.ts";
-import { PLANS, type SpanId, spanStart, type Tier } from "../storage/tiers.ts";
+import type { Addition } from "../storage/segment-store.ts";
+import { UNSIGNED_QUOTA } from "../storage/series-index.ts";
+import { keyOfSpan, PLANS, type SpanId, spanStart, type Tier } from "../storage/tiers.ts";
 import type { Inventory, MissingSpan } from "./inventory.ts";
 import { decodeManifest } from "./manifest.ts";
 import { HASHES_MAX } from "./messages.ts";
 import { OpenHours } from "./open-hours.ts";
-import { publishedAbout } from "./publisher.ts";
-import { HistoryRequests, PAGES_MAX } from "./requests.ts";
+import { type Publisher, publishedAbout } from "./publisher.ts";
+import { findReachedPeer, HistoryRequests, isReached, PAGES_MAX } from "./requests.ts";
 import type { SegmentServer } from "./segment-server.ts";
 
 /** How many distant peers to ask for a span in one attempt. The next attempt asks others. */
@@ -48,6 +55,8 @@ const RETRY_MS_MAX = 60 * MINUTE_MS;
 const FAILURES_MAX = 7;
 /** A span counts as lost once all peers have denied having it in this many attempts. */
 const DENIALS_MAX = 3;
+/** How many offers can wait to be fetched. A peer repeats an offer that was dropped. */
+const OFFERS_MAX = 512;
 /** A run ends after this time, so that the next one can put newly published spans first. */
 const RUN_MS_MAX = MINUTE_MS;
 /** How long a node waits for a neighbour after its start, and then for that neighbour's entries. */
@@ -60,14 +69,25 @@ const SYNCHRONISE_MS_MAX = MINUTE_MS;
  */
 export type Gap = "fetching" | "unavailable";
 
-/** An attempt is "denied" if the peers have no copy, and has "failed" if we couldn't find out. */
-type Outcome = "settled" | "denied" | "failed";
+/**
+ * The result of an attempt to get the published version of a span. We have it if the span is
+ * "settled" or "ahead" (see `inventory.ts`). The attempt was "denied" if the peers have no copy, and
+ * has "failed" if we couldn't find out.
+ */
+type Outcome = "settled" | "ahead" | "denied" | "failed";
+
+/** A version of a span to fetch. An offered version lacks the signature that a published one has. */
+interface Version extends HashedSpan {
+  readonly source: "published" | "offered";
+}
 
 export class CatchUp {
   private isWorking = false;
   private isStopped = false;
   /** The peer that sent each origin's last span. It probably has the next one too. */
   private readonly sources = new Map<NodeId, Peer>();
+  /** The copies of our own spans that peers have offered, by span and hash. */
+  private readonly offers = new Map<string, { from: NodeId; offer: HashedSpan }>();
   private reachedCount = 0;
   /** When this node started, and when it first had a neighbour, on the monotonic clock. */
   private readonly startedMs: Millis;
@@ -80,9 +100,13 @@ export class CatchUp {
     private readonly recorder: Recorder,
     private readonly segmentServer: SegmentServer,
     readonly inventory: Inventory,
+    private readonly publisher: Publisher,
   ) {
     this.startedMs = context.clock.monotonicMs();
-    this.requests = new HistoryRequests(context, segmentServer);
+    this.requests = new HistoryRequests(context, segmentServer, (from, offer) => {
+      if (offer.origin !== context.self) return;
+      setNewest(this.offers, `${keyOfSpan(offer)} ${offer.hash}`, { from, offer }, OFFERS_MAX);
+    });
     const firstGapMs = (origin: NodeId) => this.firstGapMs(origin);
     this.openHours = new OpenHours(context, recorder, this.requests, firstGapMs);
   }
@@ -102,16 +126,7 @@ export class CatchUp {
     }
   }
 
-  /**
-   * Stops looking for the published version of a roll-up that this node is about to replace.
-   * Otherwise it would count as lost, and the new roll-up would wait for a copy from a peer.
-   */
-  noteReopened(tier: Tier, startMs: Millis): void {
-    const [span] = this.inventory.missingIn(this.context.self, tier, startMs, startMs + 1);
-    if (span !== undefined) this.inventory.settle(span);
-  }
-
-  /** Fetches what is missing. Does nothing if the last run has not ended. */
+  /** Fetches what is offered and what is missing. Does nothing if the last run has not ended. */
   async run(): Promise<void> {
     const { clock, timers } = this.context;
     if (this.isWorking) return;
@@ -120,14 +135,14 @@ export class CatchUp {
     try {
       const endMs = clock.monotonicMs() + RUN_MS_MAX;
       let resumedMs = clock.monotonicMs();
-      for (const span of this.listDue()) {
+      for (const fetchNext of this.listFetches()) {
         if (clock.monotonicMs() - resumedMs > SLICE_MS_MAX) {
           await pause(timers, 0);
           resumedMs = clock.monotonicMs();
         }
 
         if (this.isStopped || clock.monotonicMs() > endMs || this.recorder.space.mustFree()) return;
-        this.noteOutcome(span, await this.completeSpan(span));
+        await fetchNext();
       }
     } finally {
       this.isWorking = false;
@@ -174,7 +189,8 @@ export class CatchUp {
 
     const first = { origin, tier, startMs: spanStart(tier, fromMs) };
     // A node deletes its own segments last, so they may still exist.
-    if (recorder.space.isDropped(first)) return inventory.hasOwn(first);
+    if (recorder.space.isDropped(first))
+      return origin === this.context.self && this.segmentServer.hasSegments(first);
 
     const isStored = (span: MissingSpan) =>
       (tier === "raw" && span.isFollowed) || this.examine(span);
@@ -209,6 +225,26 @@ export class CatchUp {
     return awaited.length > 0;
   }
 
+  private *listFetches(): Generator<() => Promise<void>> {
+    for (const key of [...this.offers.keys()]) yield () => this.takeOffer(key);
+    for (const span of this.listDue()) {
+      yield async () => this.noteOutcome(span, await this.completeSpan(span));
+    }
+  }
+
+  /** Merges a peer's copy of one of our own spans. `give-back.ts` then publishes the result. */
+  private async takeOffer(key: string): Promise<void> {
+    const { from, offer } = this.offers.get(key) ?? {};
+    this.offers.delete(key);
+    const peer = from && findReachedPeer(this.context, from);
+    if (offer === undefined || peer === undefined || !this.recorder.isReady()) return;
+
+    const isKnown = this.segmentServer.manifestHash(offer) === offer.hash;
+    if (isKnown || this.recorder.space.isDropped(offer)) return;
+
+    await this.fetchFrom(peer, { ...offer, source: "offered" });
+  }
+
   /**
    * Returns the spans to work on: the hourly values, then the last days that have none yet, and
    * then the details. The newest come first, in case there is no space for everything.
@@ -219,7 +255,7 @@ export class CatchUp {
     if (missing.length === 0) return [];
 
     // A node that has come back may have what the others lack.
-    const reached = [...replica.origins()].filter(({ origin }) => this.isReached(origin));
+    const reached = [...replica.origins()].filter(({ origin }) => isReached(this.context, origin));
     if (reached.length > this.reachedCount) for (const span of missing) span.dueMs = 0;
     this.reachedCount = reached.length;
 
@@ -236,6 +272,7 @@ export class CatchUp {
 
   private noteOutcome(span: MissingSpan, outcome: Outcome): void {
     if (outcome === "settled") this.inventory.settle(span);
+    else if (outcome === "ahead") this.inventory.noteAhead(span);
     else {
       const waitMs = Math.min(RETRY_MS_MAX, RETRY_MS_MIN * 2 ** span.failures);
       span.dueMs = this.context.clock.monotonicMs() + waitMs;
@@ -243,42 +280,42 @@ export class CatchUp {
       if (outcome === "denied") span.denials += 1;
     }
 
-    const isOver = outcome === "settled" || span.failures === FAILURES_MAX;
+    const isLost = outcome === "denied" && span.denials >= DENIALS_MAX;
+    if (isLost && this.segmentServer.hasSegments(span)) this.inventory.noteUnmatched(span);
+
+    const isOver = outcome === "settled" || outcome === "ahead" || span.failures === FAILURES_MAX;
     if (span.isAwaited && isOver) this.recorder.checkRollUps(span.origin);
   }
 
   /** Examines a span, and fetches what is missing. */
   private async completeSpan(span: MissingSpan): Promise<Outcome> {
-    const { origin, tier, startMs } = span;
+    const { origin, tier } = span;
     const { recorder, context } = this;
     if (!recorder.isReady()) return "failed";
     if (recorder.space.isDropped(span)) return "settled";
 
     // An hour that we are still collecting may turn out to be complete once we close it too.
-    const series = recorder.index.ofOrigin(origin);
-    if (tier === "raw" && series.some(({ open }) => open.has(startMs))) return "failed";
+    if (recorder.isOpen(span)) return "failed";
     if (this.examine(span)) return "settled";
     if (tier === "raw") span.isFollowed = false;
 
-    // Only the origin is sure to have had the span, so it isn't lost while the origin is away.
+    // Only the publisher is sure to have had the span, so it isn't lost while that node is away.
+    const publisher = this.publisher.publisherOf(span);
     const isCutOff = context.overlay.membership.views.active.size === 0 && this.hasOtherNodes();
-    const isAway = !context.replica.isRetired(origin) && !this.isReached(origin);
+    const isAway = publisher !== undefined && !isReached(context, publisher);
     let isDenied = !isCutOff && !isAway && !span.isFollowed;
     const asked = new Set([context.self]);
-    for (const peer of this.peersFor(span)) {
+    for (const peer of this.peersFor(span, publisher)) {
       if (this.segmentServer.file.state().failure !== undefined) return "failed";
       if (asked.has(peer.id)) continue;
 
       asked.add(peer.id);
-      const outcome = await this.fetchFrom(peer, span);
+      const outcome = await this.fetchFrom(peer, { ...span, source: "published" });
       isDenied &&= outcome === "denied";
-      if (outcome !== "settled") continue;
+      if (outcome !== "merged") continue;
 
-      // Examine the span again, to also seal the segments that we already had. Even if that fails,
-      // we now have everything in the manifest, so there is nothing more to fetch.
-      this.examine(span);
       this.sources.set(origin, peer);
-      return "settled";
+      return this.examine(span) ? "settled" : "ahead";
     }
     return isDenied ? "denied" : "failed";
   }
@@ -300,64 +337,55 @@ export class CatchUp {
     return true;
   }
 
-  /** Fetches a span's manifest and missing segments from one peer. */
-  private async fetchFrom(peer: Peer, span: MissingSpan): Promise<Outcome> {
-    const { origin, tier, startMs } = span;
+  /** Fetches the manifest of a version from one peer, and merges the segments that differ. */
+  private async fetchFrom(peer: Peer, version: Version): Promise<"merged" | "denied" | "failed"> {
+    const { origin, tier, startMs } = version;
     const request = { origin, tier, startMs, hashes: [], skip: 0 };
     const answer = await this.requests.send(peer, { ...request, wanted: "manifest" });
     if (answer === undefined) return "failed";
 
     const [body] = answer.bodies;
-    if (body === undefined || toHex(this.context.hash(body)) !== span.hash) return "denied";
+    if (body === undefined || toHex(this.context.hash(body)) !== version.hash) return "denied";
 
     const manifest = decodeManifest(body);
-    if (!manifest.ok || keyOf(manifest.value) !== keyOf(span)) return "denied";
+    if (!manifest.ok || keyOfSpan(manifest.value) !== keyOfSpan(version)) return "denied";
 
-    const known = new Set(this.segmentServer.heads(span).map(({ hash }) => toHex(hash)));
+    const known = new Set(this.segmentServer.heads(version).map(({ hash }) => toHex(hash)));
     let missing = manifest.value.parts.filter((part) => !known.has(toHex(part)));
     while (missing.length > 0) {
       const hashes = missing.slice(0, HASHES_MAX);
       const reply = await this.requests.send(peer, { ...request, wanted: "segments", hashes });
-      const rows = (reply?.bodies ?? []).flatMap(
-        (segment) => this.verifySegment(segment, span, hashes) ?? [],
-      );
-      if (!this.store(rows)) return "failed";
+      const received = (reply?.bodies ?? [])
+        .map((segment) => ({ body: segment, hash: this.context.hash(segment) }))
+        .filter(({ hash }) => hashes.some((requested) => equalBytes(requested, hash)));
+      const additions = received.flatMap((encoded) => this.toAddition(encoded, version) ?? []);
+      if (received.length === 0 || !this.recorder.store(additions)) return "failed";
+      // An offer may include a series that we have deleted, and its other series still count.
+      if (additions.length < received.length && version.source === "published") return "failed";
 
-      const stored = new Set(rows.map(({ hash }) => toHex(hash)));
-      missing = missing.filter((part) => !stored.has(toHex(part)));
+      missing = missing.filter((part) => !received.some(({ hash }) => equalBytes(hash, part)));
     }
-    return "settled";
+    return "merged";
   }
 
-  /** Converts a received segment into a row. Returns undefined if it is invalid or not wanted. */
-  private verifySegment(
-    body: Uint8Array,
-    span: MissingSpan,
-    hashes: readonly Uint8Array[],
-  ): SegmentRow | undefined {
-    const hash = this.context.hash(body);
-    const decoded = decodePacked(body);
-    if (!hashes.some((requested) => equalBytes(requested, hash)) || !decoded.ok) return undefined;
-
-    const { series, tier, startMs } = decoded.value;
+  /** Decodes a received segment. Returns undefined if it is invalid or not wanted. */
+  private toAddition(
+    encoded: NonNullable<Addition["published"]>,
+    version: Version,
+  ): Addition | undefined {
+    const decoded = decodePacked(encoded.body);
     // The span may have been deleted while the request was under way.
-    if (this.recorder.space.isDropped(span)) return undefined;
-    if (keyOf({ origin: series.origin, tier, startMs }) !== keyOf(span)) return undefined;
+    if (!decoded.ok || this.recorder.space.isDropped(version)) return undefined;
 
-    const storedSeries = this.recorder.index.find(series);
-    return (
-      storedSeries && { series: storedSeries.number, tier, startMs, seal: "sealed", hash, body }
-    );
-  }
+    const segment = decoded.value;
+    const { series, tier, startMs } = segment;
+    if (keyOfSpan({ origin: series.origin, tier, startMs }) !== keyOfSpan(version))
+      return undefined;
 
-  /** Stores the segments of one reply together. Returns whether any were stored. */
-  private store(put: readonly SegmentRow[]): boolean {
-    const { index } = this.recorder;
-    if (put.length === 0) return false;
-    if (!index.saveWith(this.segmentServer.file, { put })) return false;
-
-    for (const row of put) this.recorder.segmentChanged(row);
-    return true;
+    // The lower quota keeps an offer from bringing back a series that was deleted to make room.
+    const isPublished = version.source === "published";
+    const state = this.recorder.index.find(series, isPublished ? 1 : UNSIGNED_QUOTA);
+    return state && { state, segment, published: isPublished ? encoded : undefined };
   }
 
   /**
@@ -374,7 +402,8 @@ export class CatchUp {
   }
 
   /** Yields the peers to ask for a span. Those that need a new connection come last. */
-  private *peersFor({ origin, isFollowed, failures }: MissingSpan): Generator<Peer> {
+  private *peersFor(span: MissingSpan, publisher = span.origin): Generator<Peer> {
+    const { origin, isFollowed, failures } = span;
     const { self, replica, clock, random, overlay, hash } = this.context;
     const source = this.sources.get(origin);
     if (source !== undefined) yield source;
@@ -386,13 +415,13 @@ export class CatchUp {
     if (isFollowed && failures < FAILURES_MAX - 1) return;
 
     const online = nodeViews(replica, self, clock.monotonicMs()).filter(({ id }) =>
-      this.isReached(id),
+      isReached(this.context, id),
     );
     const peers = new Map(online.map(({ id, addresses }) => [id, { id, addresses }]));
     // The order is stable, so each attempt asks other nodes.
     const ranked = rendezvous(origin, [...peers.keys()], hash);
     const first = (failures % Math.ceil(ranked.length / DISTANT_PEERS_MAX)) * DISTANT_PEERS_MAX;
-    const chosen = [origin, ...ranked.slice(first, first + DISTANT_PEERS_MAX)];
+    const chosen = [publisher, ...ranked.slice(first, first + DISTANT_PEERS_MAX)];
     yield* chosen.flatMap((id) => peers.get(id) ?? []);
   }
 
@@ -403,17 +432,8 @@ export class CatchUp {
     return forMs !== undefined && clock.wallMs() - forMs < wallMs;
   }
 
-  private isReached(node: NodeId): boolean {
-    const { self, replica, clock } = this.context;
-    return unreachedMs(replica, self, clock.monotonicMs(), node) === 0;
-  }
-
   private hasOtherNodes(): boolean {
     const { self, replica } = this.context;
     return [...replica.origins()].some(({ origin }) => origin !== self);
   }
-}
-
-function keyOf({ origin, tier, startMs }: SpanId): string {
-  return `${origin} ${tier} ${startMs}`;
 }

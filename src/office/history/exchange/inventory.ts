@@ -1,5 +1,12 @@
-// Keeps track of which published spans this node has, and which it still needs. `catch-up.ts`
-// explains the terms, and fetches the missing spans.
+// Keeps track of how this node's copy of each span relates to the published one. `catch-up.ts`
+// explains the terms. A span is in one of three states:
+// - "settled": our copy has the published hash, or we have no space for the span.
+// - "missing": we haven't merged the published version yet. `catch-up.ts` fetches it.
+// - "ahead": we have more than is published. `give-back.ts` passes that on.
+//
+// This node's own spans are treated like all others, because its file can be damaged or outdated
+// too. The inventory also decides which spans the retention keeps, so a node stores exactly the
+// spans that it compares.
 
 import { toHex } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
@@ -8,13 +15,13 @@ import type { NodeContext } from "#mesh/node-context";
 import type { Recorder } from "../recorder.ts";
 import type { Retention } from "../storage/retention.ts";
 import { PLANS, type SpanId, spanStart, TIERS, type Tier } from "../storage/tiers.ts";
-import type { ClosedSpan, Publisher } from "./publisher.ts";
+import type { Publisher } from "./publisher.ts";
 import type { SegmentServer } from "./segment-server.ts";
 import type { VerifiedSpans } from "./verified-spans.ts";
 
 /** A published span that this node lacks, or hasn't compared with its own copy yet. */
 export interface MissingSpan extends SpanId {
-  /** SHA-256 of the manifest that the origin published, in hexadecimal. */
+  /** SHA-256 of the manifest that was published, in hexadecimal. */
   readonly hash: string;
   /** Whether a published roll-up covers the span, so that it only adds detail. */
   readonly isDetail: boolean;
@@ -29,18 +36,34 @@ export interface MissingSpan extends SpanId {
   dueMs: Millis;
 }
 
+/** A span of which this node has more than is published. */
+export interface AheadSpan extends SpanId {
+  /** The published hash, or undefined if the span isn't published at all. */
+  readonly hash: string | undefined;
+  /** How often this node has given back its present copy. */
+  attempts: number;
+  /** The monotonic time of the next attempt, once it has been planned. */
+  dueMs: Millis | undefined;
+}
+
 /** An origin's spans in one tier. Each key is a span's start, divided by its length. */
 interface TierInventory {
-  /** The fingerprints of the spans that are stored, or were dropped for lack of space. */
+  /** The fingerprints of the published hashes of the settled spans. */
   readonly settled: Map<number, number>;
   readonly missing: Map<number, MissingSpan>;
+  /** A span whose published version no node has is both missing and ahead. */
+  readonly ahead: Map<number, AheadSpan>;
+  /** The settled spans whose segments have changed since this inventory was read. */
+  readonly changed: Set<number>;
+  /** The start of the oldest span that the retention keeps. */
+  readonly fromMs: Millis;
   /** The end of the newest published span, or 0 if there is none. */
   readonly untilMs: Millis;
 }
 
 export class Inventory {
   private readonly origins = new Map<NodeId, Readonly<Record<Tier, TierInventory>>>();
-  /** The origins whose published spans have to be read again. */
+  /** The origins whose spans have to be read again. */
   private readonly changed = new Set<NodeId>();
   private knownRetention = "";
 
@@ -53,8 +76,22 @@ export class Inventory {
     readonly verified: VerifiedSpans,
   ) {}
 
+  /** Call this when the hashes that are published for an origin have changed. */
   noteChanged(origin: NodeId): void {
     this.changed.add(origin);
+  }
+
+  /** Call this when a span's stored segments have changed. */
+  noteStored(span: SpanId): void {
+    const spans = this.origins.get(span.origin)?.[span.tier];
+    const index = indexOf(span);
+    const ahead = spans?.ahead.get(index);
+    if (ahead !== undefined) spans?.ahead.set(index, startAhead(span, ahead.hash));
+    // A fetch stores many segments of a missing span, and is followed by a comparison anyway.
+    if (ahead !== undefined || spans?.missing.has(index)) return;
+
+    spans?.changed.add(index);
+    this.changed.add(span.origin);
   }
 
   /** Starts to follow an origin, even if it hasn't published anything yet. */
@@ -69,7 +106,7 @@ export class Inventory {
     this.knownRetention = "";
   }
 
-  /** Takes in newly published spans and a changed retention. This is cheap if there are none. */
+  /** Takes in new spans and a changed retention. This is cheap if there are none. */
   refresh(): void {
     const { replica } = this.context;
     const retention = Object.values(this.retention()).join();
@@ -79,19 +116,20 @@ export class Inventory {
       for (const origin of replica.retiredNodes()) this.changed.add(origin);
     }
 
-    for (const origin of this.changed) {
-      const hour = this.readTier(origin, "hour", Infinity);
-      const minute = this.readTier(origin, "minute", hour.untilMs);
-      const raw = this.readTier(origin, "raw", minute.untilMs);
-      this.origins.set(origin, { raw, minute, hour });
-      if (raw.untilMs > 0) this.recorder.noteClosed(origin, raw.untilMs);
+    for (const origin of [...this.changed]) {
+      this.changed.delete(origin);
+      this.readOrigin(origin);
     }
-    this.changed.clear();
   }
 
   /** Returns the missing spans of all origins. */
   listMissing(): MissingSpan[] {
     return this.listTiers().flatMap(({ missing }) => [...missing.values()]);
+  }
+
+  /** Returns the spans of all origins of which this node has more than is published. */
+  listAhead(): AheadSpan[] {
+    return this.listTiers().flatMap(({ ahead }) => [...ahead.values()]);
   }
 
   /** Returns an origin's missing spans that overlap a period. */
@@ -106,29 +144,52 @@ export class Inventory {
     const spans = this.tierOf(origin, tier);
     for (let index = Math.floor(fromMs / spanMs); index * spanMs < toMs; index++) {
       if (spans?.settled.has(index) || spans?.missing.has(index)) return true;
+      if (spans?.ahead.get(index)?.hash !== undefined) return true;
     }
     return false;
   }
 
-  /** Returns the end of an origin's last closed hour, or 0 if it has none. */
-  closedUntilMs(origin: NodeId): Millis {
-    return this.tierOf(origin, "raw")?.untilMs ?? 0;
+  /** Returns a number that changes with a settled span's readings, or undefined for other spans. */
+  versionOf(span: SpanId): number | undefined {
+    return this.tierOf(span.origin, span.tier)?.settled.get(indexOf(span));
   }
 
-  /** Returns the share of all spans that need no more work, from 0 to 1. */
+  /** Returns the start of an origin's oldest span that the retention keeps. */
+  keptFromMs(origin: NodeId, tier: Tier): Millis {
+    this.noteHeard(origin);
+    return this.tierOf(origin, tier)?.fromMs ?? 0;
+  }
+
+  /** Returns the end of an origin's last closed hour, or 0 if it has none. */
+  closedUntilMs(origin: NodeId): Millis {
+    const hours = this.tierOf(origin, "raw");
+    return hours === undefined ? 0 : this.findClosedUntilMs(origin, hours);
+  }
+
+  /** Returns the share of the published spans that need no more fetching, from 0 to 1. */
   settledShare(): number {
     const settled = this.listTiers().reduce((sum, spans) => sum + spans.settled.size, 0);
     return settled / Math.max(1, settled + this.listMissing().length);
   }
 
-  /** Records that a span needs no more work, unless its origin has published another version. */
-  settle({ origin, tier, startMs, hash }: MissingSpan): void {
-    const spans = this.tierOf(origin, tier);
-    const index = startMs / PLANS[tier].spanMs;
-    if (spans?.missing.get(index)?.hash !== hash) return;
+  /** Records that a span needs no more work, unless another version has been published since. */
+  settle(span: MissingSpan | AheadSpan): void {
+    const spans = this.tierWith(span);
+    const index = indexOf(span);
+    spans?.missing.delete(index);
+    spans?.ahead.delete(index);
+    if (span.hash !== undefined) spans?.settled.set(index, fingerprintOf(span.hash));
+  }
 
-    spans.missing.delete(index);
-    spans.settled.set(index, fingerprintOf(hash));
+  /** Records that this node has merged the published version of a span, and has more than that. */
+  noteAhead(span: MissingSpan): void {
+    this.noteUnmatched(span);
+    this.tierWith(span)?.missing.delete(indexOf(span));
+  }
+
+  /** Records that no node has the published version of a span, so this node's copy is needed. */
+  noteUnmatched(span: MissingSpan): void {
+    this.tierWith(span)?.ahead.set(indexOf(span), startAhead(span, span.hash));
   }
 
   private tierOf(origin: NodeId, tier: Tier): TierInventory | undefined {
@@ -136,62 +197,129 @@ export class Inventory {
     return this.origins.get(origin)?.[tier];
   }
 
+  /** Returns the inventory that contains an unsettled span, unless its published hash has changed. */
+  private tierWith(span: MissingSpan | AheadSpan): TierInventory | undefined {
+    const spans = this.tierOf(span.origin, span.tier);
+    const current = spans?.missing.get(indexOf(span)) ?? spans?.ahead.get(indexOf(span));
+    return current !== undefined && current.hash === span.hash ? spans : undefined;
+  }
+
   private listTiers(): readonly TierInventory[] {
     this.refresh();
     return [...this.origins.values()].flatMap((tiers) => TIERS.map((tier) => tiers[tier]));
+  }
+
+  /** Hours in the future come from a clock that was wrong, and say nothing about the present. */
+  private findClosedUntilMs(origin: NodeId, { settled, missing, untilMs }: TierInventory): Millis {
+    const { spanMs } = PLANS.raw;
+    const nowMs = Math.max(this.context.clock.wallMs(), this.recorder.latestMs(origin) ?? 0);
+    if (untilMs - spanMs <= nowMs) return untilMs;
+
+    const past = [...settled.keys(), ...missing.keys()].filter((index) => index * spanMs <= nowMs);
+    return (Math.max(-1, ...past) + 1) * spanMs;
+  }
+
+  private readOrigin(origin: NodeId): void {
+    const before = this.origins.get(origin);
+    const hour = this.readTier(origin, "hour", Infinity);
+    const minute = this.readTier(origin, "minute", hour.untilMs);
+    const raw = this.readTier(origin, "raw", minute.untilMs);
+    const after = { raw, minute, hour };
+    this.origins.set(origin, after);
+
+    const closedUntilMs = this.findClosedUntilMs(origin, raw);
+    if (closedUntilMs > 0) this.recorder.noteClosed(origin, closedUntilMs);
+    const hasExpired = (tier: Tier) => after[tier].fromMs > (before?.[tier].fromMs ?? 0);
+    if (TIERS.some(hasExpired)) this.recorder.checkRollUps(origin);
   }
 
   /** Spans from `rolledUpUntilMs` on have no roll-up yet, so they are kept beyond the retention. */
   private readTier(origin: NodeId, tier: Tier, rolledUpUntilMs: Millis): TierInventory {
     const { spanMs } = PLANS[tier];
     const published = this.publisher.publishedBy(origin, tier);
-    // A removed node never published its last span. We close it, and it displaces the oldest one.
-    const unpublishedCount = this.context.replica.isRetired(origin) ? 1 : 0;
-    const expiredCount = published.length + unpublishedCount - this.retention()[tier];
-    const isKept = ({ startMs }: ClosedSpan, position: number) =>
-      position >= expiredCount || startMs >= rolledUpUntilMs;
-    const untilMs = (published.at(-1)?.startMs ?? -spanMs) + spanMs;
+    const listed = new Set(published.map(({ startMs }) => startMs));
+    const stored = this.segmentServer.listStarts(origin, tier);
+    const starts = [...new Set([...listed, ...stored])].sort((left, right) => left - right);
 
+    const fromMs = Math.min(starts.at(-this.retention()[tier]) ?? 0, rolledUpUntilMs);
+    const untilMs = (published.at(-1)?.startMs ?? -spanMs) + spanMs;
     const before = this.origins.get(origin)?.[tier];
-    const spans: TierInventory = { settled: new Map(), missing: new Map(), untilMs };
-    for (const { startMs, hash: bytes } of published.filter(isKept)) {
-      const index = startMs / spanMs;
+    const spans = { ...createEmptyLists(), fromMs, untilMs };
+
+    for (const { startMs, hash: bytes } of published.filter((span) => span.startMs >= fromMs)) {
+      const span = { origin, tier, startMs };
       const hash = toHex(bytes);
-      const known = before?.missing.get(index);
-      const fingerprint = fingerprintOf(hash);
-      if (known?.hash === hash) {
-        known.isFollowed &&= startMs + spanMs === untilMs;
-        spans.missing.set(index, known);
-      } else if (
-        before?.settled.get(index) === fingerprint ||
-        this.hasOwn({ origin, tier, startMs }) ||
-        this.verified.trust({ origin, tier, startMs }, hash)
-      ) {
-        spans.settled.set(index, fingerprint);
-      } else {
-        // A node that was cut off for longer learns of several spans at once.
-        const isNext = before !== undefined && (published.at(-2)?.startMs ?? -1) < before.untilMs;
-        spans.missing.set(index, {
-          origin,
-          tier,
-          startMs,
-          hash,
-          isDetail: tier !== "hour" && startMs < rolledUpUntilMs,
-          isFollowed: isNext && startMs + spanMs === untilMs,
-          isAwaited: known?.isAwaited ?? false,
-          failures: 0,
-          denials: 0,
-          dueMs: 0,
-        });
+      if (before !== undefined && carryOver(span, hash, before, spans)) continue;
+
+      if (this.verified.trust(span, hash)) {
+        spans.settled.set(indexOf(span), fingerprintOf(hash));
+        continue;
       }
+
+      // A node that was cut off for longer learns of several spans at once.
+      const isNext = before !== undefined && (published.at(-2)?.startMs ?? -1) < before.untilMs;
+      spans.missing.set(indexOf(span), {
+        ...span,
+        hash,
+        isDetail: tier !== "hour" && startMs < rolledUpUntilMs,
+        isFollowed: isNext && startMs + spanMs === untilMs && this.isHeard(origin),
+        isAwaited: before?.missing.get(indexOf(span))?.isAwaited ?? false,
+        failures: 0,
+        denials: 0,
+        dueMs: 0,
+      });
+    }
+
+    // A list of hashes has a limit, so it would be pointless to give back an even older span.
+    for (const startMs of starts.slice(-this.publisher.countListed(tier))) {
+      if (startMs < fromMs || listed.has(startMs)) continue;
+
+      const span = { origin, tier, startMs };
+      const known = before?.ahead.get(indexOf(span));
+      const isSame = known !== undefined && known.hash === undefined;
+      spans.ahead.set(indexOf(span), isSame ? known : startAhead(span, undefined));
     }
     return spans;
   }
 
-  /** Our own segments may be newer than the published hash, so we only fetch them if all are lost. */
-  hasOwn(span: SpanId): boolean {
-    return span.origin === this.context.self && this.segmentServer.hasSegments(span);
+  /** Whether an origin's readings reach this node as they are measured, from another member. */
+  private isHeard(origin: NodeId): boolean {
+    const { self, replica } = this.context;
+    return origin !== self && !replica.isRetired(origin);
   }
+}
+
+/** Keeps the state of a span whose published hash hasn't changed. Returns false for other spans. */
+function carryOver(span: SpanId, hash: string, before: TierInventory, after: TierInventory) {
+  const index = indexOf(span);
+  const fingerprint = fingerprintOf(hash);
+  if (before.settled.get(index) === fingerprint) {
+    if (before.changed.has(index)) after.ahead.set(index, startAhead(span, hash));
+    else after.settled.set(index, fingerprint);
+    return true;
+  }
+
+  const missing = before.missing.get(index);
+  if (missing?.hash === hash) {
+    missing.isFollowed &&= span.startMs + PLANS[span.tier].spanMs === after.untilMs;
+    after.missing.set(index, missing);
+  }
+
+  const ahead = before.ahead.get(index);
+  if (ahead?.hash === hash) after.ahead.set(index, ahead);
+  return after.missing.has(index) || after.ahead.has(index);
+}
+
+function createEmptyLists(): Omit<TierInventory, "fromMs" | "untilMs"> {
+  return { settled: new Map(), missing: new Map(), ahead: new Map(), changed: new Set() };
+}
+
+function startAhead({ origin, tier, startMs }: SpanId, hash: string | undefined): AheadSpan {
+  return { origin, tier, startMs, hash, attempts: 0, dueMs: undefined };
+}
+
+function indexOf({ tier, startMs }: SpanId): number {
+  return startMs / PLANS[tier].spanMs;
 }
 
 /**

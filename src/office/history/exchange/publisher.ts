@@ -1,4 +1,4 @@
-// Publishes which parts of its history this node has completed, and reads what other nodes have
+// Publishes the hashes of this node's history and of removed nodes, and reads what other nodes have
 // published. `catch-up.ts` uses these signed hashes to find missing history, and to verify what
 // peers send.
 //
@@ -14,17 +14,17 @@ import type { Millis } from "#base/time/time";
 import type { Entry } from "#mesh/protocol/replica/entry";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import type { WriteContext } from "#mesh/tables/table";
-import type { Steps } from "../slices.ts";
+import type { HashedSpan } from "../storage/file-port.ts";
 import type { Retention } from "../storage/retention.ts";
-import { PLANS, TIERS, type Tier } from "../storage/tiers.ts";
+import { PLANS, type SpanId, TIERS, type Tier } from "../storage/tiers.ts";
 import {
   historyTable,
   lastHistoryTable,
+  lateHistoryTable,
   olderHistoryTable,
   removedHistoryTable,
   SPANS_MAX,
 } from "../tables.ts";
-import type { SegmentServer } from "./segment-server.ts";
 
 /**
  * How many spans of each tier are in `historyTable`: as many as the default retention keeps. Each
@@ -34,9 +34,6 @@ export const PUBLISHED_MAX: Readonly<Record<Tier, number>> = { raw: 48, minute: 
 
 /** The limit for a tier, with the older spans. Their hashes take a sixth of a Pi's quota. */
 const ALL_PUBLISHED_MAX = 64 * SPANS_MAX;
-
-/** The most segments per tier that one call of `publish` looks up. */
-const SEGMENTS_AT_ONCE = 10_000;
 
 /** A span that its origin has closed, with the hash of its manifest. */
 export interface ClosedSpan {
@@ -49,7 +46,8 @@ type Published = Parameters<typeof historyTable.encode>[0];
 /** Returns the node whose history hashes an entry contains, or undefined for other entries. */
 export function publishedAbout({ key, origin }: Entry): NodeId | undefined {
   if (historyTable.has(key)) return origin;
-  const parts = olderHistoryTable.keyOf(key) ?? removedHistoryTable.keyOf(key);
+  const parts =
+    olderHistoryTable.keyOf(key) ?? removedHistoryTable.keyOf(key) ?? lateHistoryTable.keyOf(key);
   return parts?.node ?? lastHistoryTable.keyOf(key);
 }
 
@@ -104,68 +102,50 @@ export function fromPublished(
   return closed.map(({ index, hash }) => ({ startMs: index * PLANS[tier].spanMs, hash }));
 }
 
-/** Publishes the hashes of this node's own closed spans. */
 export class Publisher {
-  private readonly unpublished = new Map<Tier, Set<Millis>>();
-
   constructor(
     private readonly context: WriteContext,
-    private readonly segmentServer: SegmentServer,
     private readonly retention: () => Retention,
   ) {}
 
-  /** Adds a span to the next `publish`. */
-  add(tier: Tier, startMs: Millis): void {
-    const starts = this.unpublished.get(tier) ?? new Set();
-    this.unpublished.set(tier, starts.add(startMs));
-  }
-
-  /**
-   * Adds this node's closed spans that were never published, because of a power cut. Yields after
-   * each series.
-   */
-  *addStored(): Steps {
-    const { self } = this.context;
-    const { index, file } = this.segmentServer;
-    for (const tier of TIERS) {
-      const stored = new Set<Millis>();
-      for (const { number: series } of index.ofOrigin(self)) {
-        const heads = file.heads({ series, tier });
-        for (const { startMs, seal } of heads) if (seal === "sealed") stored.add(startMs);
-        yield;
-      }
-
-      const published = new Set(this.publishedBy(self, tier).map(({ startMs }) => startMs));
-      const kept = [...stored].sort((left, right) => right - left).slice(0, this.countKept(tier));
-      for (const startMs of kept) if (!published.has(startMs)) this.add(tier, startMs);
-    }
-  }
-
-  /** Returns the closed spans that an origin has published in a tier, oldest first. */
+  /** Returns the spans that are published for an origin in a tier, oldest first. */
   publishedBy(origin: NodeId, tier: Tier): readonly ClosedSpan[] {
     const older = this.listPages(origin, tier).map(({ value }) => value);
     const lists = [...older, publishedValue(this.context.replica, origin, tier)];
-    const spans = lists.flatMap((list) => fromPublished(tier, list));
-    // While a span moves to a page, it can be in both lists.
+    const spans = [
+      ...lists.flatMap((list) => fromPublished(tier, list)),
+      ...this.listLate(origin, tier),
+    ];
+    // A late hash replaces the origin's. And while a span moves to a page, it is in both lists.
     const byStart = new Map(spans.map((span) => [span.startMs, span]));
     return [...byStart.values()].sort((left, right) => left.startMs - right.startMs);
   }
 
-  /** Hashes and publishes the added spans. If there are many, some wait for the next call. */
-  publish(): void {
-    const { self } = this.context;
-    const spansMax = SEGMENTS_AT_ONCE / this.segmentServer.index.ofOrigin(self).length;
-    for (const [tier, starts] of this.unpublished) {
-      const closed = new Map(this.publishedBy(self, tier).map((span) => [span.startMs, span]));
-      for (const startMs of [...starts].slice(0, spansMax)) {
-        starts.delete(startMs);
-        const hash = fromHex(this.segmentServer.manifestHash({ origin: self, tier, startMs }));
-        if (hash !== undefined) closed.set(startMs, { startMs, hash });
-      }
+  /** Returns the member that has published a span's hash, or undefined if a removed node has. */
+  publisherOf(span: SpanId): NodeId | undefined {
+    const { replica } = this.context;
+    if (!replica.isRetired(span.origin)) return span.origin;
+    return lateHistoryTable.row(replica, lateKeyOf(span))?.by;
+  }
 
+  /** Returns how many of an origin's newest spans can be published in a tier. */
+  countListed(tier: Tier): number {
+    return Math.max(PUBLISHED_MAX[tier], this.countKept(tier));
+  }
+
+  /** Publishes the hashes of spans that belong to this node, or to removed nodes. */
+  publish(spans: readonly HashedSpan[]): void {
+    const { context } = this;
+    for (const span of spans.filter(({ origin }) => origin !== context.self)) {
+      lateHistoryTable.set(context, lateKeyOf(span), span.hash);
+    }
+
+    const own = spans.filter(({ origin }) => origin === context.self);
+    for (const [tier, added] of groupBy(own, ({ tier }) => tier)) {
+      const all = [...this.publishedBy(context.self, tier), ...added.map(toClosedSpan)];
+      const closed = new Map(all.map((span) => [span.startMs, span]));
       this.publishPages(tier, closed.values());
-      historyTable.set(this.context, tier, toPublished(tier, closed.values()));
-      if (starts.size === 0) this.unpublished.delete(tier);
+      historyTable.set(context, tier, toPublished(tier, closed.values()));
     }
   }
 
@@ -195,7 +175,25 @@ export class Publisher {
     return rows.filter(({ key }) => key.node === node && key.tier === tier);
   }
 
+  private listLate(node: NodeId, tier: Tier): readonly ClosedSpan[] {
+    const { replica } = this.context;
+    const rows = replica.isRetired(node) ? lateHistoryTable.rows(replica) : [];
+    return rows
+      .filter(({ key }) => key.node === node && key.tier === tier)
+      .map(({ key, value }) =>
+        toClosedSpan({ startMs: key.index * PLANS[tier].spanMs, hash: value }),
+      );
+  }
+
   private countKept(tier: Tier): number {
     return Math.min(ALL_PUBLISHED_MAX, this.retention()[tier]);
   }
+}
+
+function lateKeyOf({ origin, tier, startMs }: SpanId) {
+  return { tier, index: startMs / PLANS[tier].spanMs, node: origin };
+}
+
+function toClosedSpan({ startMs, hash }: Pick<HashedSpan, "startMs" | "hash">): ClosedSpan {
+  return { startMs, hash: fromHex(hash) as Uint8Array };
 }

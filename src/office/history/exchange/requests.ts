@@ -2,12 +2,16 @@
 // requests of peers on to the `SegmentServer`. Every request is answered, and it is the sender that
 // limits its rate.
 
+import { toHex } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
 import { pause } from "#base/time/deadline";
 import { type Millis, SECOND_MS } from "#base/time/time";
 import { TokenBucket } from "#base/token-bucket";
 import type { NodeContext } from "#mesh/node-context";
 import type { Peer } from "#mesh/protocol/overlay/messages";
+import { unreachedMs } from "../../nodes/contact.ts";
+import { nodeViews } from "../../nodes/node-views.ts";
+import type { HashedSpan } from "../storage/file-port.ts";
 import {
   decodeHistoryMessage,
   encodeHistoryMessage,
@@ -40,6 +44,20 @@ interface PeerState {
   silentUntilMs: Millis;
 }
 
+/** Whether this node's connections lead to another node. A node always reaches itself. */
+export function isReached({ self, replica, clock }: NodeContext, node: NodeId): boolean {
+  return unreachedMs(replica, self, clock.monotonicMs(), node) === 0;
+}
+
+/** Returns a node with its addresses, or undefined if it can't be reached. */
+export function findReachedPeer(context: NodeContext, node: NodeId): Peer | undefined {
+  const { self, replica, clock } = context;
+  if (!isReached(context, node)) return undefined;
+
+  const view = nodeViews(replica, self, clock.monotonicMs()).find(({ id }) => id === node);
+  return view && { id: node, addresses: view.addresses };
+}
+
 export class HistoryRequests {
   private readonly pending = new Map<number, PendingRequest>();
   private readonly peers = new Map<NodeId, PeerState>();
@@ -49,6 +67,7 @@ export class HistoryRequests {
   constructor(
     private readonly context: NodeContext,
     private readonly segmentServer: SegmentServer,
+    private readonly onOffer: (from: NodeId, offer: HashedSpan) => void,
   ) {
     context.mesh.onDirectMessage((from, message) => this.receive(from, message));
   }
@@ -109,6 +128,11 @@ export class HistoryRequests {
       const reply = encodeHistoryMessage(this.segmentServer.answer(message));
       // The peer has just reached us over a connection, so we need no addresses to reply.
       mesh.sendDirectMessage({ id: from, addresses: [] }, reply);
+
+      const { wanted, origin, tier, startMs, hashes } = message;
+      const [offered] = wanted === "manifest" ? hashes : [];
+      if (offered !== undefined)
+        this.onOffer(from, { origin, tier, startMs, hash: toHex(offered) });
     }
   }
 }

@@ -8,13 +8,14 @@
 // - A block is a numbered piece of an imported file's readings.
 
 import { toHex } from "#base/bytes/bytes";
+import type { NodeId } from "#base/id";
 import type { Hash } from "#base/rendezvous";
 import type { Millis } from "#base/time/time";
 import type { HistoryFile, SegmentHead } from "../storage/file-port.ts";
 import { encodeSegment, SEGMENT_BYTES_MAX } from "../storage/segment.ts";
 import type { SegmentStore } from "../storage/segment-store.ts";
 import type { SeriesIndex, SeriesState } from "../storage/series-index.ts";
-import { PLANS, type SpanId } from "../storage/tiers.ts";
+import { keyOfSpan, PLANS, type SpanId, type Tier } from "../storage/tiers.ts";
 import { encodeManifest, type SpanManifest } from "./manifest.ts";
 import { type HistoryReply, type HistoryRequest, REPLY_BYTES_MAX } from "./messages.ts";
 
@@ -43,6 +44,12 @@ export class SegmentServer {
     return this.index
       .ofOrigin(origin)
       .flatMap(({ number: series }) => this.file.head({ series, tier, startMs }) ?? []);
+  }
+
+  /** Returns the starts of an origin's stored spans in a tier, apart from early roll-ups. */
+  listStarts(origin: NodeId, tier: Tier): readonly Millis[] {
+    // Reading would create the file, which a node without readings doesn't need.
+    return this.index.ofOrigin(origin).length === 0 ? [] : this.file.startsOf(origin, tier);
   }
 
   /** Whether any segment of a span is stored. */
@@ -121,7 +128,7 @@ export class SegmentServer {
    * cached, and only read again if it lacks one of `hashes`.
    */
   private headsWith(span: SpanId, hashes: readonly string[]): ReadonlyMap<string, SegmentHead> {
-    const key = `${span.origin} ${span.tier} ${span.startMs}`;
+    const key = keyOfSpan(span);
     const known = this.cachedHeads.get(key);
     if (known !== undefined && hashes.every((hash) => known.has(hash))) return known;
 

@@ -12,7 +12,7 @@
 import { sample } from "#base/random";
 import type { NodeContext } from "#mesh/node-context";
 import type { Steps } from "../slices.ts";
-import type { VerifiedSpan } from "../storage/file-port.ts";
+import type { HashedSpan } from "../storage/file-port.ts";
 import type { SegmentStore } from "../storage/segment-store.ts";
 import type { SpanId } from "../storage/tiers.ts";
 import type { SegmentServer } from "./segment-server.ts";
@@ -34,7 +34,7 @@ export class VerifiedSpans {
   ) {}
 
   /** Records the hash of a span's stored segments, unless the file can't be written. */
-  add(verified: VerifiedSpan): void {
+  add(verified: HashedSpan): void {
     const { file } = this.segmentServer;
     if (file.state().failure !== undefined) return;
 

@@ -84,7 +84,7 @@ export class ImportedCharts {
       // them.
       if (query.device === undefined && rule?.counts?.(sensor) === false) continue;
 
-      const line = lines.get(sensor) ?? { node: origin, sensor, isRemoved: false, runs: [] };
+      const line = lines.get(sensor) ?? { node: origin, sensor, isMisplaced: false, runs: [] };
       const [firstMs, endMs] = this.findDays(series, [query.fromMs, query.toMs]);
       for (let fromMs = firstMs; fromMs < endMs; fromMs += READ_AT_ONCE_MS) {
         const toMs = Math.min(endMs, fromMs + READ_AT_ONCE_MS);
@@ -143,7 +143,15 @@ export class ImportedCharts {
         );
       }
       if (buckets.length > 0)
-        yield { lengthMs, holdMs, buckets, excluded, failures: [], shiftMs: 0 };
+        yield {
+          lengthMs,
+          holdMs,
+          buckets,
+          excluded,
+          failures: [],
+          removedMs: Infinity,
+          shiftMs: 0,
+        };
     }
   }
 }

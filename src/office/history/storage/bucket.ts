@@ -23,45 +23,36 @@ export function bucketOf(atMs: Millis, steps: number): Bucket {
   return { atMs, count: 1, min: steps, max: steps, sum: steps };
 }
 
-/** Combines two buckets. This is associative and commutative, because steps are integers. */
-function mergeBuckets(left: Bucket, right: Bucket): Bucket {
-  return {
-    atMs: Math.min(left.atMs, right.atMs),
-    count: left.count + right.count,
-    min: Math.min(left.min, right.min),
-    max: Math.max(left.max, right.max),
-    sum: left.sum + right.sum,
-  };
+/** Adds up buckets, in any order, into one for each minute or hour (the tier), sorted by time. */
+export function rollUp(finer: Iterable<Bucket>, to: Tier): Bucket[] {
+  // The buckets are usually in order already, and sorting them then takes a single pass.
+  const sorted = [...finer].sort((left, right) => left.atMs - right.atMs);
+  return rollUpSorted({ length: sorted.length, get: (index) => sorted[index] as Bucket }, to);
 }
 
-/** Merges buckets, in any order, into one for each minute or hour (the tier), sorted by time. */
-export function rollUp(finer: Iterable<Bucket>, to: Tier): Bucket[] {
+/** Like `rollUp`, for buckets that are sorted by time, such as `PackedBuckets`. */
+export function rollUpSorted(
+  finer: { length: number; get(index: number): Bucket },
+  to: Tier,
+): Bucket[] {
   const { bucketMs } = PLANS[to];
   const coarser: Bucket[] = [];
-  // The buckets are usually in order already, and sorting them then takes a single pass.
-  for (const bucket of [...finer].sort((left, right) => left.atMs - right.atMs)) {
-    const { count, min, max, sum } = bucket;
-    const atMs = Math.floor(bucket.atMs / bucketMs) * bucketMs;
-    const last = coarser.at(-1);
-    if (last?.atMs === atMs) coarser[coarser.length - 1] = mergeBuckets(last, bucket);
-    else coarser.push({ atMs, count, min, max, sum });
+  let last: { -readonly [Field in keyof Bucket]: number } | undefined;
+
+  for (let index = 0; index < finer.length; index++) {
+    const { atMs, count, min, max, sum } = finer.get(index);
+    if (last === undefined || atMs >= last.atMs + bucketMs) {
+      last = { atMs: Math.floor(atMs / bucketMs) * bucketMs, count, min, max, sum };
+      coarser.push(last);
+      continue;
+    }
+
+    last.count += count;
+    last.min = Math.min(last.min, min);
+    last.max = Math.max(last.max, max);
+    last.sum += sum;
   }
   return coarser;
-}
-
-/**
- * Returns the union of two lists of readings, sorted by time. If two readings have the same time,
- * the higher value wins. They only differ if a Pi was cloned, or its clock was set back.
- */
-export function mergeReadings(left: Iterable<Bucket>, right: Iterable<Bucket>): Bucket[] {
-  const byTime = new Map<Millis, Bucket>();
-  for (const readings of [left, right]) {
-    for (const reading of readings) {
-      const known = byTime.get(reading.atMs);
-      if (known === undefined || known.sum < reading.sum) byTime.set(reading.atMs, reading);
-    }
-  }
-  return [...byTime.values()].sort((first, second) => first.atMs - second.atMs);
 }
 
 /** Apart from voltage, no supported sensor has a finer resolution than this. */

@@ -7,6 +7,7 @@
 // - A "roll-up" is a segment that was computed from those of a finer tier.
 // - The "journal" holds the readings of the hours that are still open, and have no segment yet.
 
+import type { NodeId } from "#base/id";
 import type { Result } from "#base/result";
 import type { Millis } from "#base/time/time";
 import type { StoreFailure } from "#mesh/store/port";
@@ -49,7 +50,7 @@ export interface SegmentRow extends SegmentHead {
   readonly body: Uint8Array;
 }
 
-export interface VerifiedSpan extends SpanId {
+export interface HashedSpan extends SpanId {
   /** SHA-256 of the manifest of the span's stored segments, in hexadecimal. */
   readonly hash: string;
 }
@@ -107,12 +108,12 @@ export interface HistoryBatch {
   readonly series?: readonly NumberedSeries[];
   /** The number of a series to delete, with all its segments. */
   readonly forget?: number;
-  /** Segments to add or replace. */
+  /** Segments to add or replace. `SegmentStore` has merged them with the stored ones. */
   readonly put?: readonly SegmentRow[];
   readonly drop?: readonly SegmentId[];
   readonly seal?: readonly SegmentId[];
   /** A record for `verifiedHash`. It lasts until one of the span's segments changes. */
-  readonly verified?: VerifiedSpan;
+  readonly verified?: HashedSpan;
   /** A block of readings to append to the journal. */
   readonly append?: Uint8Array;
   /** The new content of the journal: all readings of open hours. */
@@ -157,12 +158,14 @@ export interface HistoryFile {
   head(id: SegmentId): SegmentHead | undefined;
   /** Returns the hash that was recorded for a span, unless its segments have changed since. */
   verifiedHash(span: SpanId): string | undefined;
-  /** Returns the start times of the segments beyond the newest `keepMax` that need no roll-up. */
-  surplus(series: number, tier: Tier, keepMax: number): readonly Millis[];
+  /** Returns the start times of the segments before `beforeMs` that need no roll-up. */
+  surplus(series: number, tier: Tier, beforeMs: Millis): readonly Millis[];
   /** Returns the start times of this tier's spans that still need to be rolled up. */
   unrolled(series: number, tier: Tier): readonly Millis[];
   /** Returns the start times of all spans with segments, oldest first. Scans the tier's index. */
   starts(tier: Tier): readonly Millis[];
+  /** Like `starts`, for one origin. Spans that have an early roll-up are left out. */
+  startsOf(origin: NodeId, tier: Tier): readonly Millis[];
   /** Returns the earliest start time from `fromMs` on, or Infinity if there is none. */
   firstMs(tier: Tier, fromMs: Millis): Millis;
   /** Returns the spans that were most recently deleted for lack of space. */

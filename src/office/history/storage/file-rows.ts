@@ -163,13 +163,12 @@ export function prepareStatements(db: Database) {
       `SELECT ${head}, ${named("body")} FROM segments WHERE ${range} ORDER BY start_ms`,
     ),
     heads: sql<Range, HeadRow>(`SELECT ${head} FROM segments WHERE ${range} ORDER BY start_ms`),
-    // The segments beyond the newest `keepMax` that a finished roll-up covers. If `coarse` equals
-    // `fine`, each segment covers itself, so no roll-up is needed. `LIMIT -1` means no limit, and
-    // `start_ms - start_ms % @spanMs` is the start of the covering span.
-    surplus: sql<[CoverParameters & { keepMax: number }], Millis>(`SELECT start_ms FROM (
-             SELECT start_ms FROM segments WHERE tier = @fine AND series = @series
-             ORDER BY start_ms DESC LIMIT -1 OFFSET @keepMax
-           ) AS old WHERE EXISTS (
+    // The segments before `beforeMs` that a finished roll-up covers. If `coarse` equals `fine`, each
+    // segment covers itself, so no roll-up is needed. `start_ms - start_ms % @spanMs` is the start
+    // of the covering span.
+    surplus: sql<[CoverParameters & { beforeMs: Millis }], Millis>(`SELECT start_ms
+           FROM segments AS old WHERE tier = @fine AND series = @series AND start_ms < @beforeMs
+           AND EXISTS (
              SELECT 1 FROM segments AS cover WHERE cover.tier = @coarse
                AND cover.series = @series
                AND cover.start_ms = old.start_ms - old.start_ms % @spanMs
@@ -190,6 +189,12 @@ export function prepareStatements(db: Database) {
     starts: sql<[number], Millis>(
       "SELECT DISTINCT start_ms FROM segments WHERE tier = ? ORDER BY start_ms",
     ).pluck(),
+    // Both halves only read an index, which is many times as fast as reading `sealed` from the rows.
+    startsOf: sql<[{ tier: number; origin: string }], Millis>(`
+           WITH own AS (SELECT number FROM series WHERE origin = @origin)
+           SELECT start_ms FROM segments WHERE tier = @tier AND series IN own
+           EXCEPT SELECT start_ms FROM segments INDEXED BY early
+           WHERE tier = @tier AND series IN own AND sealed = 2`).pluck(),
     // The earliest start of any series' segments, from a given time on.
     first: sql<[number, Millis], Millis | null>(`SELECT min((
              SELECT min(start_ms) FROM segments WHERE tier = ? AND series = number AND start_ms >= ?

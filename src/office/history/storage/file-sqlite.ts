@@ -11,6 +11,7 @@
 import { chmodSync, closeSync, existsSync, openSync, rmSync, statfsSync, statSync } from "node:fs";
 import { dirname } from "node:path";
 import SQLite, { type Database } from "better-sqlite3";
+import type { NodeId } from "#base/id";
 import type { Log } from "#base/log";
 import { err, ok, type Result } from "#base/result";
 import type { Millis } from "#base/time/time";
@@ -156,14 +157,14 @@ export class SqliteHistory implements HistoryFile, Copyable {
     return this.read(({ verified }) => verified?.read(span), undefined);
   }
 
-  surplus(series: number, tier: Tier, keepMax: number): readonly Millis[] {
+  surplus(series: number, tier: Tier, beforeMs: Millis): readonly Millis[] {
     const fine = TIERS.indexOf(tier);
-    const coarser = coarserThan(tier) ?? tier;
+    const [coarser = tier] = coarserThan(tier);
     const spanMs = PLANS[coarser].spanMs;
     // The query only returns segments that have a roll-up in the `coarse` tier. For the coarsest
     // tier, we pass the same tier twice, so each segment counts as its own roll-up.
     const coarse = TIERS.indexOf(coarser);
-    return this.read((sql) => sql.surplus.all({ series, fine, coarse, spanMs, keepMax }), []);
+    return this.read((sql) => sql.surplus.all({ series, fine, coarse, spanMs, beforeMs }), []);
   }
 
   /** Returns the start times of the periods that still need a roll-up in this tier. */
@@ -177,6 +178,10 @@ export class SqliteHistory implements HistoryFile, Copyable {
 
   starts(tier: Tier): readonly Millis[] {
     return this.read((sql) => sql.starts.all(TIERS.indexOf(tier)), []);
+  }
+
+  startsOf(origin: NodeId, tier: Tier): readonly Millis[] {
+    return this.read((sql) => sql.startsOf.all({ tier: TIERS.indexOf(tier), origin }), []);
   }
 
   firstMs(tier: Tier, fromMs: Millis): Millis {

@@ -1,14 +1,14 @@
-// Decides how much of each series (one kind of reading from one sensor) is stored. The limits are
-// the same on every node, because every node keeps the history of the whole office.
+// Decides how much of each origin's history is stored. The limits are the same on every node,
+// because every node keeps the history of the whole office.
 
 import type { Millis } from "#base/time/time";
 import { PLANS, type Tier } from "./tiers.ts";
 
-/** How many segments of a series to keep in each tier. */
+/** How many spans of an origin to keep in each tier. */
 export type Retention = Readonly<Record<Tier, number>>;
 
 /**
- * Converts the retention times to numbers of segments. Counting stored segments, instead of
+ * Converts the retention times to numbers of spans. Counting the spans that have readings, instead of
  * checking their age, means that a wrong clock can't make readings look too old.
  */
 export function retentionOf(times: Record<"rawMs" | "minutesMs" | "hoursMs", Millis>): Retention {

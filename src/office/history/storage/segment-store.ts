@@ -1,5 +1,5 @@
-// Builds segments, and reads them from the history file. Reading verifies each segment's hash, and
-// deletes the segment if it is damaged.
+// Reads segments from the history file, and merges new ones with them. Reading verifies each
+// segment's hash, and deletes the segment if it is damaged.
 // - A segment holds one sensor's readings of one kind (a series) for a fixed span of time.
 // - Its tier is its resolution: "raw" for an hour, "minute" for a day, or "hour" for ten days.
 // - A bucket summarises the readings of one step. Rolling up merges buckets into a coarser tier.
@@ -8,11 +8,14 @@
 //   its span ended, to free space, so reading it adds the readings that have arrived since.
 // - `holdMs` is the longest time between two readings.
 
+import { equalBytes } from "#base/bytes/bytes";
 import type { Hash } from "#base/rendezvous";
 import type { Millis } from "#base/time/time";
 import type { OpenHour } from "../readings.ts";
-import { type Bucket, mergeReadings, rollUp } from "./bucket.ts";
+import { rollUpSorted } from "./bucket.ts";
 import type { HistoryFile, Seal, SegmentRow } from "./file-port.ts";
+import { mergeReadings, mergeSegments } from "./merge.ts";
+import { PackedBuckets } from "./packed-buckets.ts";
 import {
   BUCKETS_MAX,
   decodePacked,
@@ -23,7 +26,23 @@ import {
   unpackSegment,
 } from "./segment.ts";
 import type { SeriesState } from "./series-index.ts";
-import { finerThan, PLANS, type Tier } from "./tiers.ts";
+import { coarserThan, finerThan, PLANS, spanStart, type Tier } from "./tiers.ts";
+
+/** A segment to merge into its series. */
+export interface Addition {
+  readonly state: SeriesState;
+  readonly segment: PackedSegment;
+  /** The segment's bytes and their hash, if they match what its origin has published. */
+  readonly published?: Pick<SegmentRow, "body" | "hash"> | undefined;
+}
+
+interface StoredSegment {
+  readonly row: SegmentRow;
+  readonly segment: PackedSegment;
+}
+
+/** The segments that a merge has changed so far, by series, tier and start. */
+type Changes = Map<string, StoredSegment>;
 
 export class SegmentStore {
   /** How often a damaged segment has been read, even if it couldn't be deleted. */
@@ -36,51 +55,49 @@ export class SegmentStore {
 
   /** Merges the stored and the open readings of an hour. Returns undefined if there are none. */
   hour(state: SeriesState, startMs: Millis, open: OpenHour | undefined): Segment | undefined {
-    const stored = this.read(state, "raw", startMs);
-    if (open === undefined && stored === undefined) return undefined;
+    const stored = this.findStored(state, "raw", startMs)?.segment;
+    if (open === undefined) return stored && unpackSegment(stored);
 
-    const readings = open === undefined ? [] : [...open.readings()];
-    const buckets = mergeReadings(stored?.buckets ?? [], readings).slice(0, BUCKETS_MAX);
-    const holdMs = Math.max(stored?.holdMs ?? 0, open?.holdMs ?? 0);
-    return { series: state.name, tier: "raw", startMs, holdMs, buckets };
+    const collected = segmentOfOpenHour(state, startMs, open);
+    return unpackSegment(stored ? mergeSegments(collected, stored) : collected);
   }
 
   /**
-   * Rolls up a span from the next finer tier. It yields after each segment that it reads, so that
-   * the caller can let other work run. Returns undefined if the span has no readings.
+   * Returns the rows that change when segments of one tier are merged into the file. Commit them
+   * before any other work runs, or they could overwrite a later merge.
+   *
+   * A roll-up always contains the readings of the finer segments, because those are deleted first.
+   * So a new roll-up takes in the finer segments, and a new segment is added to its roll-ups.
    */
-  *rollUpSpan(
-    state: SeriesState,
-    tier: Tier,
-    startMs: Millis,
-  ): Generator<undefined, Segment | undefined> {
-    const { from, spanMs } = PLANS[tier];
-    if (from === undefined) return undefined;
-    // If there is an early roll-up, `read` has already added the later readings to it.
-    const early = this.read(state, tier, startMs);
-    if (early !== undefined) return early;
+  merge(additions: readonly Addition[], sealOf: (state: SeriesState) => Seal): SegmentRow[] {
+    const changes: Changes = new Map();
+    for (const { state, segment, published } of additions) {
+      const { tier, startMs } = segment;
+      const stored = this.findStored(state, tier, startMs, changes);
+      const joined = stored ? mergeSegments(segment, stored.segment) : segment;
+      const merged = this.addFiner(state, joined, startMs + PLANS[tier].spanMs);
+      if (merged.buckets.length === 0) continue;
 
-    const buckets: Bucket[] = [];
-    let holdMs = 0;
-    for (let atMs = startMs; atMs < startMs + spanMs; atMs += PLANS[from].spanMs) {
-      const finer = this.read(state, from, atMs);
-      if (finer === undefined) continue;
-      buckets.push(...rollUp(finer.buckets, tier));
-      holdMs = Math.max(holdMs, finer.holdMs);
-      yield;
+      const row: SegmentRow =
+        published !== undefined && merged === segment
+          ? { series: state.number, tier, startMs, seal: "sealed", ...published }
+          : this.row(state, unpackSegment(merged), sealOf(state));
+      if (stored && stored.row.seal !== "early" && equalBytes(stored.row.hash, row.hash)) continue;
+
+      changes.set(keyOf(state, tier, startMs), { row, segment: merged });
+      this.addToRollUps(state, merged, sealOf(state), changes);
     }
-    if (buckets.length === 0) return undefined;
-
-    // The buckets need no merging, because none of them spans two of the finer segments.
-    return { series: state.name, tier, startMs, holdMs, buckets };
+    return [...changes.values()].map(({ row }) => row);
   }
 
-  /** Returns an early roll-up of a span, which contains all readings before `toMs`. */
+  /**
+   * Returns an early roll-up of a span, which contains all readings before `toMs`. As with `merge`,
+   * commit it before any other work runs.
+   */
   rollUpEarly(state: SeriesState, tier: Tier, startMs: Millis, toMs: Millis): SegmentRow {
-    const [row] = this.file.segments({ series: state.number, tier, fromMs: startMs, toMs });
-    const empty = { series: state.name, tier, startMs, holdMs: 0, buckets: [] };
-    const known = (row && this.decode(state, row)) ?? packSegment(empty);
-    return this.row(state, this.completeRollUp(state, known, toMs), "early");
+    const stored = this.findStored(state, tier, startMs)?.segment;
+    const merged = this.addFiner(state, stored ?? emptySegment(state, tier, startMs), toMs);
+    return this.row(state, unpackSegment(merged), "early");
   }
 
   /** Encodes and hashes a segment, ready to be written to the file. */
@@ -88,10 +105,6 @@ export class SegmentStore {
     const { tier, startMs } = segment;
     const body = encodeSegment(segment);
     return { series: state.number, tier, startMs, seal, hash: this.hash(body), body };
-  }
-
-  read(state: SeriesState, tier: Tier, startMs: Millis): Segment | undefined {
-    return this.range(state, tier, startMs, startMs + 1)[0];
   }
 
   /** Returns the start of each span of a tier that has readings, including the open hours. */
@@ -105,9 +118,15 @@ export class SegmentStore {
     const rows = this.file.segments({ series: state.number, tier, fromMs, toMs });
     return rows.flatMap((row) => {
       const segment = this.decode(state, row);
-      if (segment === undefined || row.seal !== "early") return segment ?? [];
+      if (segment === undefined || tier === "raw") return segment ?? [];
 
-      return packSegment(this.completeRollUp(state, segment, row.startMs + PLANS[tier].spanMs));
+      const endMs = row.startMs + PLANS[tier].spanMs;
+      const stored = row.seal === "early" ? this.addFiner(state, segment, endMs) : segment;
+      // An open hour lies in a roll-up if readings come late, or if a clock has been set back.
+      const open = [...state.open]
+        .filter(([startMs]) => startMs >= row.startMs && startMs < endMs)
+        .flatMap(([startMs, hour]) => this.hour(state, startMs, hour) ?? []);
+      return open.map(packSegment).reduce((all, hour) => addRolledUp(all, [hour]), stored);
     });
   }
 
@@ -116,24 +135,40 @@ export class SegmentStore {
     return this.packed(state, tier, fromMs, toMs).map(unpackSegment);
   }
 
-  /** Adds the finer segments and open hours before `toMs` to an early roll-up. */
-  private completeRollUp(state: SeriesState, early: PackedSegment, toMs: Millis): Segment {
-    const { tier, startMs } = early;
-    const open = [...state.open].filter(([atMs]) => atMs >= startMs && atMs < toMs);
-    const finer = [
-      ...finerThan(tier).flatMap((finerTier) => this.range(state, finerTier, startMs, toMs)),
-      ...open.flatMap(([atMs, hour]) => this.hour(state, atMs, hour) ?? []),
-    ];
+  /** Merges the finer segments that start before `toMs` into a roll-up. */
+  private addFiner(state: SeriesState, rollUp: PackedSegment, toMs: Millis): PackedSegment {
+    return finerThan(rollUp.tier).reduce(
+      (merged, tier) => addRolledUp(merged, this.packed(state, tier, rollUp.startMs, toMs)),
+      rollUp,
+    );
+  }
 
-    // Several tiers can contain the same readings, so keep the fullest bucket instead of adding.
-    const byStart = new Map(early.buckets.unpacked().map((bucket) => [bucket.atMs, bucket]));
-    for (const bucket of finer.flatMap(({ buckets }) => rollUp(buckets, tier))) {
-      if (bucket.count >= (byStart.get(bucket.atMs)?.count ?? 0)) byStart.set(bucket.atMs, bucket);
+  /** Merges a segment into the finished roll-ups that cover it. An early one reads it later. */
+  private addToRollUps(state: SeriesState, added: PackedSegment, seal: Seal, changes: Changes) {
+    let finer = added;
+    for (const tier of coarserThan(added.tier)) {
+      const startMs = spanStart(tier, added.startMs);
+      const stored = this.findStored(state, tier, startMs, changes);
+      if (stored === undefined || stored.row.seal === "early") continue;
+
+      const segment = addRolledUp(stored.segment, [finer]);
+      if (segment === stored.segment) return;
+
+      const row = this.row(state, unpackSegment(segment), seal);
+      changes.set(keyOf(state, tier, startMs), { row, segment });
+      finer = segment;
     }
+  }
 
-    const buckets = [...byStart.values()].sort((left, right) => left.atMs - right.atMs);
-    const holdMs = Math.max(early.holdMs, ...finer.map((segment) => segment.holdMs));
-    return { ...early, holdMs, buckets };
+  /** Returns a segment exactly as it is stored, or as `changes` is about to store it. */
+  private findStored(state: SeriesState, tier: Tier, startMs: Millis, changes?: Changes) {
+    const changed = changes?.get(keyOf(state, tier, startMs));
+    if (changed !== undefined) return changed;
+
+    const range = { series: state.number, tier, fromMs: startMs, toMs: startMs + 1 };
+    const [row] = this.file.segments(range);
+    const segment = row && this.decode(state, row);
+    return row && segment && { row, segment };
   }
 
   private decode(state: SeriesState, row: SegmentRow): PackedSegment | undefined {
@@ -150,4 +185,27 @@ export class SegmentStore {
     this.damagedCount += 1;
     return undefined;
   }
+}
+
+/** Returns a segment without readings. Merging it into the file rolls up its span. */
+export function emptySegment(state: SeriesState, tier: Tier, startMs: Millis): PackedSegment {
+  return packSegment({ series: state.name, tier, startMs, holdMs: 0, buckets: [] });
+}
+
+export function segmentOfOpenHour(state: SeriesState, startMs: Millis, open: OpenHour) {
+  const buckets = mergeReadings(open.readings(), []).slice(0, BUCKETS_MAX);
+  return packSegment({ series: state.name, tier: "raw", startMs, holdMs: open.holdMs, buckets });
+}
+
+/** Rolls up consecutive segments of one finer tier, and merges the result into a roll-up. */
+function addRolledUp(rollUp: PackedSegment, finer: readonly PackedSegment[]): PackedSegment {
+  const buckets = PackedBuckets.of(
+    finer.flatMap((part) => rollUpSorted(part.buckets, rollUp.tier)),
+  );
+  const holdMs = Math.max(0, ...finer.map((part) => part.holdMs));
+  return mergeSegments(rollUp, { holdMs, buckets });
+}
+
+function keyOf({ number }: SeriesState, tier: Tier, startMs: Millis): string {
+  return `${number} ${tier} ${startMs}`;
 }

@@ -37,7 +37,7 @@ const ORIGIN_BYTES_MAX = 8 * 2 ** 20;
 /** Limits for the unsigned readings that peers add. An hour of 200 Pis needs about 4 MB. */
 const UNSIGNED_BYTES_MAX = { origin: 2 * 2 ** 20, all: 16 * 2 ** 20 };
 /** The fraction of the limits on series and readings per hour that unsigned data may fill. */
-const UNSIGNED_QUOTA = 0.5;
+export const UNSIGNED_QUOTA = 0.5;
 
 /**
  * The limits that cause signed readings to be lost.

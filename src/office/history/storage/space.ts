@@ -19,7 +19,7 @@ import type { SegmentId, SegmentRow, TierSpan } from "./file-port.ts";
 import { daysUntil, estimateGrowth, type Growth, type GrowthParts } from "./growth.ts";
 import type { SegmentStore } from "./segment-store.ts";
 import type { SeriesState } from "./series-index.ts";
-import { finerThan, PLANS, spanStart, TIERS, type Tier } from "./tiers.ts";
+import { coarserThan, finerThan, PLANS, spanStart, TIERS, type Tier } from "./tiers.ts";
 
 /** Above this share of the capacity, old spans are deleted. */
 const FULL_SHARE = 0.9;
@@ -287,7 +287,8 @@ export class Space {
       put.push(...(change?.put ?? []));
       drop.push(...(change?.drop ?? []));
       if (drop.length >= DROPS_PER_COMMIT && !commit()) return;
-      yield;
+      // Only pause after a commit, or a fetch could add readings to the segments in the meantime.
+      if (drop.length === 0) yield;
     }
     if (drop.length > 0) commit();
   }
@@ -306,14 +307,18 @@ export class Space {
     );
     if (drop.length === 0) return undefined;
 
-    // Find the next coarser tier that can preserve these readings in a roll-up.
-    const coarser = TIERS.slice(TIERS.indexOf(tier) + 1).find(
-      (candidate) => !this.isDeleted({ tier: candidate, startMs }, PLANS[tier].spanMs),
+    // Find the next coarser tier that can preserve these readings in a roll-up. Our own roll-up can
+    // outlast the deletion of its span, and must then stay complete, because it will be published.
+    const findRollUp = (coarse: Tier) =>
+      file.head({ series, tier: coarse, startMs: spanStart(coarse, startMs) });
+    const coarser = coarserThan(tier).find(
+      (coarse) =>
+        !this.isDeleted({ tier: coarse, startMs }, PLANS[tier].spanMs) || findRollUp(coarse),
     );
     if (coarser === undefined) return { drop };
 
     const fromMs = spanStart(coarser, startMs);
-    const rollUp = file.head({ series, tier: coarser, startMs: fromMs });
+    const rollUp = findRollUp(coarser);
     const isRolledUp = rollUp !== undefined && rollUp.seal !== "early";
     if (isRolledUp) return { drop };
     // Peers still need our own segments until their roll-up is published.

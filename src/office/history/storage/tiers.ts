@@ -42,9 +42,9 @@ export const PLANS: Readonly<Record<Tier, TierPlan>> = {
   hour: { bucketMs: HOUR_MS, spanMs: 10 * DAY_MS, from: "minute" },
 };
 
-/** Returns the tier that this one is rolled up to, or undefined for the coarsest tier. */
-export function coarserThan(tier: Tier): Tier | undefined {
-  return TIERS[TIERS.indexOf(tier) + 1];
+/** Returns all coarser tiers, starting with the nearest. */
+export function coarserThan(tier: Tier): readonly Tier[] {
+  return TIERS.slice(TIERS.indexOf(tier) + 1);
 }
 
 /** Returns all finer tiers, starting with the finest. */
@@ -56,6 +56,11 @@ export function finerThan(tier: Tier): readonly Tier[] {
 export function spanStart(tier: Tier, atMs: Millis): Millis {
   const { spanMs } = PLANS[tier];
   return Math.floor(atMs / spanMs) * spanMs;
+}
+
+/** Returns a text that identifies a span, for use as a key. */
+export function keyOfSpan({ origin, tier, startMs }: SpanId): string {
+  return `${origin} ${tier} ${startMs}`;
 }
 
 /** Summaries of days are kept this long, so that a month can be compared with a year before. */

@@ -5,7 +5,7 @@
 // part of the file, so they also run while an earlier release uses it after a rollback.
 
 import type { Database } from "better-sqlite3";
-import type { VerifiedSpan } from "./file-port.ts";
+import type { HashedSpan } from "./file-port.ts";
 import { type SpanId, TIERS } from "./tiers.ts";
 
 const unverify = (row: "old" | "new") => `
@@ -48,6 +48,6 @@ export function prepareVerifiedRows(db: Database) {
 
   return {
     read: (span: SpanId) => select.get(...toColumns(span)),
-    write: (span: VerifiedSpan) => void insert.run(...toColumns(span), span.hash),
+    write: (span: HashedSpan) => void insert.run(...toColumns(span), span.hash),
   };
 }

@@ -1,0 +1,61 @@
+// The merge of two copies of the history. It is what makes the history a state-based CRDT: copies
+// can be merged in any order and any number of times, and the result never has less than either of
+// them. See "Grow-only map of buckets" in src/mesh/protocol/crdt/README.md.
+
+import type { Millis } from "#base/time/time";
+import type { Bucket } from "./bucket.ts";
+import { PackedBuckets } from "./packed-buckets.ts";
+import { BUCKETS_MAX, type PackedSegment } from "./segment.ts";
+
+/**
+ * Returns the union of two lists of buckets of one tier, sorted by time. Of two buckets with the
+ * same time, the one with more readings wins. They can't be added up, because they may summarise
+ * the same readings.
+ */
+export function mergeReadings(left: Iterable<Bucket>, right: Iterable<Bucket>): Bucket[] {
+  const byTime = new Map<Millis, Bucket>();
+  for (const buckets of [left, right]) {
+    for (const bucket of buckets) {
+      const known = byTime.get(bucket.atMs);
+      if (known === undefined || isGreater(bucket, known)) byTime.set(bucket.atMs, bucket);
+    }
+  }
+  return [...byTime.values()].sort((first, second) => first.atMs - second.atMs);
+}
+
+/**
+ * Merges two copies of a segment, keeping its first `BUCKETS_MAX` buckets. Returns `left` itself if
+ * `right` adds nothing, which is the usual case, and saves the caller from encoding it again.
+ */
+export function mergeSegments(
+  left: PackedSegment,
+  right: Pick<PackedSegment, "holdMs" | "buckets">,
+): PackedSegment {
+  if (left.holdMs >= right.holdMs && contains(left.buckets, right.buckets)) return left;
+
+  const merged = mergeReadings(left.buckets.unpacked(), right.buckets.unpacked());
+  const buckets = PackedBuckets.of(merged.slice(0, BUCKETS_MAX));
+  return { ...left, holdMs: Math.max(left.holdMs, right.holdMs), buckets };
+}
+
+/** Whether merging `added` into `known` would change nothing. */
+function contains(known: PackedBuckets, added: PackedBuckets): boolean {
+  let position = 0;
+  for (let index = 0; index < added.length; index++) {
+    const bucket = added.get(index);
+    while (position < known.length && known.get(position).atMs < bucket.atMs) position += 1;
+    if (position === known.length) return false;
+
+    const counterpart = known.get(position);
+    if (counterpart.atMs !== bucket.atMs || isGreater(bucket, counterpart)) return false;
+  }
+  return true;
+}
+
+/** Orders buckets by their number of readings. The other fields only make every Pi choose alike. */
+function isGreater(left: Bucket, right: Bucket): boolean {
+  if (left.count !== right.count) return left.count > right.count;
+  if (left.sum !== right.sum) return left.sum > right.sum;
+  if (left.min !== right.min) return left.min > right.min;
+  return left.max > right.max;
+}
