@@ -1,21 +1,19 @@
 // Summarises each UTC day once for all rooms (see `room-day.ts`), and saves the summary in the
 // history file. Reports are built from these summaries.
 //
-// A room is computed again if a Pi's history of that day becomes more complete, for example after a
-// network partition, or if the room's past settings or exclusions change.
+// A room is computed again if a Pi's history of that day gains detail or readings (see
+// `day-basis.ts`), or if the room's past settings or exclusions change.
 //
 // By default, the history only keeps minutes for a month, so older days need special care:
 // - A Pi that lacks the minutes copies the summary from a Pi that has it.
 // - A changed exclusion is applied on each read (see `excluded-day.ts`). The saved summary stays as
 //   it is, so that the exclusion can still be undone.
 //
-// The "quality" of a Pi's day says how detailed its history is, from 0 (none) and 1 (only hourly
-// means) to 3 (all minutes). `terms` are the settings that applied on the day.
+// `terms` are the settings that applied on the day.
 
 import * as v from "valibot";
 import { toHex, utf8 } from "#base/bytes/bytes";
 import { groupBy } from "#base/group-by";
-import type { NodeId } from "#base/id";
 import { refusal } from "#base/problems/refusals";
 import { isName } from "#base/readings/reading";
 import { pause } from "#base/time/deadline";
@@ -23,9 +21,10 @@ import { DAY_MS, type Millis } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
 import { Refused } from "#feature/operation";
 import type { Span } from "../history/charts.ts";
-import { ONLY_HOURS } from "../history/days.ts";
 import { historyFeature } from "../history/feature.ts";
+import type { SeriesName } from "../history/storage/segment.ts";
 import { REPORT_DAYS } from "../history/storage/tiers.ts";
+import { type BasisReview, basisFields, compareBases, reviewBasis } from "./day-basis.ts";
 import {
   changedExclusions,
   correctDay,
@@ -39,11 +38,9 @@ import { reportLimitsSchema } from "./schemas.ts";
 import { type DaySource, OFFICE, type TermSpan, type Terms } from "./setting-history.ts";
 import { temperaturePartSchema } from "./temperatures.ts";
 
-const count = (max: number) => v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(max));
 /** Copying a year of summaries must leave the neighbours time for other requests. */
 const COPY_PAUSE_MS = 250;
 const DAY_MINUTES = 1_440;
-const QUALITY_MAX = 3;
 const FLAGS_MAX = 0xffff;
 const wattHours = v.pipe(v.number(), v.minValue(0), v.maxValue(1e9));
 const savedRoom = v.object({
@@ -74,8 +71,7 @@ const savedDay = v.pipe(
   v.parseJson(),
   v.object({
     untilMs: v.number(),
-    /** How complete each Pi's history was when the rooms were computed. See `HistoryDays`. */
-    qualities: v.array(v.tuple([v.string(), count(QUALITY_MAX)])),
+    ...basisFields,
     rooms: v.array(v.tuple([v.pipe(v.string(), v.check(isName)), savedRoom])),
     filled: v.optional(v.array(v.tuple([v.string(), filledRoom])), []),
     /** False while the day is based on hourly means, and another Pi may still have a better one. */
@@ -90,6 +86,15 @@ type SavedRoom = FilledRoom & {
   readonly excluded: readonly DayExclusion[];
   readonly limits?: JudgedDay["limits"] | undefined;
 };
+
+/** A day's summary while it is brought up to date. */
+interface DayUpdate extends BasisReview {
+  readonly span: Span;
+  /** The summary to start from, if there is one. */
+  readonly saved: SavedDay | undefined;
+  readonly isFromPeer: boolean;
+  readonly isSettled: boolean;
+}
 
 /** A room's day that has readings, with the limits by which its minutes were judged. */
 export interface JudgedDay extends RoomDay {
@@ -125,59 +130,84 @@ export class DayCache {
     const [dayMs, untilMs] = span;
     const history = this.context.use(historyFeature);
     const { days } = history;
-    let saved = parseSavedDay(days.saved(dayMs), untilMs);
-    if (saved === undefined) await history.fetchOpenHours({ toMs: untilMs });
-    const isFetching = history.isFetching([dayMs - BEFORE_MS, untilMs]);
-    if (saved?.isProvisional && !isFetching) saved = undefined;
+    let own = parseSavedDay(days.saved(dayMs), untilMs);
+    if (own === undefined) await history.fetchOpenHours({ toMs: untilMs });
+    const isFetching = () => history.isFetching([dayMs - BEFORE_MS, untilMs]);
+    const wasFetching = isFetching();
+    if (own?.isProvisional && !wasFetching) own = undefined;
 
-    // Find the Pis whose history is now better than the one that the saved day is based on.
-    let qualities = new Map(saved?.qualities) as Map<NodeId, number>;
-    const offeredQualities = days.published(dayMs);
-    const improvedPis = new Set<NodeId>();
-    for (const [pi, offered] of offeredQualities) {
-      const known = qualities.get(pi) ?? 0;
-      // Don't reopen a settled day for hourly means. A Pi offers those for ten days at once, even
-      // if it was off on this particular day.
-      if (offered <= known || (saved?.isSettled && offered === ONLY_HOURS)) continue;
-      await this.giveWay();
-      const quality = days.storedQuality(pi, dayMs);
-      if (quality > known) improvedPis.add(pi);
-      qualities.set(pi, Math.max(known, quality));
+    const update = await this.chooseStart(own, span);
+    const { saved, basis, isSettled } = update;
+    const { rooms, corrected, computedCount } = await this.updateRooms(update, onProgress);
+    const measured = new Map([...rooms, ...corrected]);
+    const filledBefore = new Map(saved?.filled);
+    const filled = await this.addImports(measured, filledBefore, span);
+
+    const hasChanged =
+      computedCount > 0 ||
+      isSettled !== own?.isSettled ||
+      JSON.stringify([basis.qualities, basis.counts]) !==
+        JSON.stringify([own.qualities, own.counts]) ||
+      filled.length !== filledBefore.size ||
+      filled.some(([room, day]) => day !== filledBefore.get(room));
+    if (hasChanged && this.isKept(dayMs)) {
+      // Reading the day may have revealed damage, which starts a new fetch.
+      const isProvisional = saved?.isProvisional ?? (wasFetching || isFetching());
+      const day = { untilMs, ...basis, rooms: [...rooms], filled, isSettled, isProvisional };
+      days.save(dayMs, JSON.stringify(day));
     }
 
-    // If only hourly means are left, another Pi may have summarised the day from its minutes.
-    const hasMinutes = [...offeredQualities].every(
-      ([pi, offered]) => offered === 0 || (qualities.get(pi) ?? 0) > ONLY_HOURS,
-    );
-    let isSettled = saved?.isSettled === true || hasMinutes;
-    // Older summaries aren't kept, so anyone could make this Pi write them again and again.
-    const isKept = dayMs >= this.context.clock.wallMs() - REPORT_DAYS * DAY_MS;
-    let isFromPeer = false;
-    if (!isSettled && isKept) {
-      const best = await this.fetchFromPeers(span);
-      if (best !== undefined && scoreOf(best.qualities) > scoreOf([...qualities])) {
-        saved = { ...best, isSettled: true };
-        days.save(dayMs, JSON.stringify(saved));
-        qualities = new Map(best.qualities) as Map<NodeId, number>;
-        improvedPis.clear();
-        isFromPeer = true;
-      }
-      isSettled = isFromPeer || best?.isSettled === true;
-    }
+    const judged = new Map<string, JudgedDay>();
+    for (const [room, summary] of new Map([...measured, ...filled])) {
+      if (!hasFlags(summary, dayMs, span)) continue;
 
-    // Compute all rooms of a new day, or else only those whose inputs have changed. `rooms` is
-    // saved. `corrected` is only returned, and holds old summaries with changed exclusions applied.
+      const source = sourceOf(measured.get(room), span);
+      const savedLimits = source === "measured" ? rooms.get(room)?.limits : undefined;
+      const limits = savedLimits ?? this.terms.select(source, untilMs).during("limits", room, span);
+      judged.set(room, { ...summary, source, limits });
+    }
+    return judged;
+  }
+
+  /** Chooses the summary to start from. Without the day's minutes, a neighbour's may be better. */
+  private async chooseStart(own: SavedDay | undefined, span: Span): Promise<DayUpdate> {
+    const { days } = this.context.use(historyFeature);
+    const review = await reviewBasis(days, own, span, () => this.giveWay());
+    const wasSettled = own?.isSettled === true && review.improvedPis.size === 0;
+    const isSettled = !review.isOutgrown && (review.hasMinutes || wasSettled);
+    const update = { ...review, span, saved: own, isFromPeer: false, isSettled };
+    if (isSettled || !this.isKept(span[0])) return update;
+
+    const best = await this.fetchFromPeers(span);
+    if (best === undefined || compareBases(best, review.basis) <= 0)
+      return { ...update, isSettled: best?.isSettled === true };
+
+    // The neighbour's summary may still lack a Pi that we have.
+    const ofPeer = await reviewBasis(days, best, span, () => this.giveWay());
+    return { ...ofPeer, span, saved: best, isFromPeer: true, isSettled: true };
+  }
+
+  /**
+   * Computes all rooms of a new day, or else those whose inputs have changed. `rooms` is to be
+   * saved. `corrected` is not, and holds old summaries with changed exclusions applied.
+   */
+  private async updateRooms(update: DayUpdate, onProgress: (share: number) => void) {
+    const { span, saved, basis, improvedPis, isFromPeer } = update;
+    const [dayMs] = span;
+    const { days } = this.context.use(historyFeature);
+    const qualities = new Map(basis.qualities);
     const rooms = new Map<string, SavedRoom>(saved?.rooms);
     const corrected = new Map<string, RoomDay>();
+    let computedCount = 0;
+
     // An old day is computed on every request, so don't search it if no Pi was running then.
-    const mayBeMeasured = isKept || [...offeredQualities.values()].some(Boolean);
+    const mayBeMeasured = this.isKept(dayMs) || [...days.published(dayMs).values()].some(Boolean);
     const series = [...groupBy(mayBeMeasured ? days.series() : [], ({ room }) => room)];
     const { zone } = this.terms.before("week", OFFICE, dayMs + DAY_MS);
-    let hasChanged = improvedPis.size > 0 || isSettled !== saved?.isSettled;
     for (const [index, [room, roomSeries]] of series.entries()) {
       const pis = [...new Set(roomSeries.map(({ origin }) => origin))];
       const terms = termsOfDay(this.terms, room, span);
-      const hash = this.hashJson(terms);
+      const hash = this.hashSettings(terms, roomSeries, span);
       const excluded = exclusionsOfDay(days.charts, roomSeries, span);
       const sources = { charts: days.charts, room, series: roomSeries, terms, span, zone };
 
@@ -201,35 +231,22 @@ export class DayCache {
 
       await this.giveWay();
       rooms.set(room, { ...(await roomDay(sources)), terms: hash, excluded, limits: terms.limits });
-      hasChanged = true;
+      computedCount += 1;
       onProgress(index / series.length);
     }
+    return { rooms, corrected, computedCount };
+  }
 
-    // Fill the gaps from imported readings, and save the day if anything has changed.
-    const measured = new Map([...rooms, ...corrected]);
-    const filledBefore = new Map(saved?.filled);
-    const filled = await this.addImports(measured, filledBefore, span);
-    hasChanged ||=
-      filled.length !== filledBefore.size ||
-      filled.some(([room, day]) => day !== filledBefore.get(room));
+  /** Hashes a room's terms, together with the times at which its sensors were removed. */
+  private hashSettings(terms: unknown, series: readonly SeriesName[], [, untilMs]: Span): string {
+    const { charts } = this.context.use(historyFeature).days;
+    const removals = new Set(series.map(charts.removedMs).filter((atMs) => atMs < untilMs));
+    return this.hashJson(removals.size === 0 ? terms : [terms, [...removals].sort()]);
+  }
 
-    // Reading the day may have revealed damage, which starts a new fetch.
-    const isProvisional =
-      saved?.isProvisional ?? (isFetching || history.isFetching([dayMs - BEFORE_MS, untilMs]));
-    const state = { isSettled, isProvisional };
-    const day = { untilMs, qualities: [...qualities], rooms: [...rooms], filled, ...state };
-    if (hasChanged && isKept) days.save(dayMs, JSON.stringify(day));
-
-    const judged = new Map<string, JudgedDay>();
-    for (const [room, summary] of new Map([...measured, ...filled])) {
-      if (!hasFlags(summary, dayMs, span)) continue;
-
-      const source = sourceOf(measured.get(room), span);
-      const savedLimits = source === "measured" ? rooms.get(room)?.limits : undefined;
-      const limits = savedLimits ?? this.terms.select(source, untilMs).during("limits", room, span);
-      judged.set(room, { ...summary, source, limits });
-    }
-    return judged;
+  /** Older summaries aren't kept, because anyone could make this Pi write them again and again. */
+  private isKept(dayMs: Millis): boolean {
+    return dayMs >= this.context.clock.wallMs() - REPORT_DAYS * DAY_MS;
   }
 
   /** Returns the days of rooms with imported readings, reusing those in `saved` if still valid. */
@@ -276,7 +293,7 @@ export class DayCache {
     return answers
       .flatMap((text) => parseSavedDay(text, untilMs) ?? [])
       .filter(({ isProvisional }) => !isProvisional)
-      .sort((left, right) => scoreOf(right.qualities) - scoreOf(left.qualities))[0];
+      .sort((left, right) => compareBases(right, left))[0];
   }
 
   /** Copies a day's summary from a neighbour if this Pi has none, without computing anything. */
@@ -323,9 +340,4 @@ function areRuns(runs: unknown): boolean {
 function parseSavedDay(text: string | undefined, untilMs: Millis): SavedDay | undefined {
   const parsed = v.safeParse(savedDay, text);
   return parsed.success && parsed.output.untilMs === untilMs ? parsed.output : undefined;
-}
-
-/** Rates a summary. The score is higher if it is based on the minutes of more Pis. */
-function scoreOf(qualities: readonly (readonly [string, number])[]): number {
-  return qualities.reduce((sum, [, quality]) => sum + (quality > ONLY_HOURS ? quality : 0), 0);
 }

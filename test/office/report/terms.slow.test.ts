@@ -197,7 +197,7 @@ test("a Pi only uses a neighbour's saved day if it is valid, and minute data is 
   const untilMs = Date.UTC(2026, 0, 6);
   const dayWith = (runs: unknown) => {
     const rooms = [["lab", { runs, wh: [], temperatures: [], terms: "" }]];
-    return JSON.stringify({ untilMs, qualities: [["a", 3]], rooms, isSettled: true });
+    return JSON.stringify({ untilMs, qualities: [[pi.host.id, 3]], rooms, isSettled: true });
   };
   const heating = dayWith([[60, 8 | (1 << 12)]]);
 
@@ -220,7 +220,7 @@ test("a Pi only uses a neighbour's saved day if it is valid, and minute data is 
   ];
   assert.equal((await row()).heating_h, 1);
 
-  answers = [heating.replace('["a",3]', '["a",1]')];
+  answers = [heating.replace('",3]', '",1]')];
   assert.equal((await row()).heating_h, null, "a day from hourly means is no better");
 });
 

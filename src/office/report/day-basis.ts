@@ -1,0 +1,98 @@
+// Records which readings a saved summary of a day is based on, and notices when the history has
+// more. That happens after a network partition, or when a Pi has got back readings that it had lost.
+//
+// The "quality" of a Pi's day says how detailed its history is, from 0 (none) and 1 (only hourly
+// means) to 3 (all minutes). The history only grows, so its number of readings says how full it is.
+
+import * as v from "valibot";
+import type { NodeId } from "#base/id";
+import { DAY_MS } from "#base/time/time";
+import type { Span } from "../history/charts.ts";
+import { type HistoryDays, ONLY_HOURS } from "../history/days.ts";
+import { BEFORE_MS } from "./room-day.ts";
+
+const QUALITY_MAX = 3;
+const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
+
+/** The fields of a saved day that describe its basis. Both lists have an item for each Pi. */
+export const basisFields = {
+  qualities: v.array(v.tuple([v.string(), v.pipe(count, v.maxValue(QUALITY_MAX))])),
+  /** While the history has the same `version`, its readings don't have to be counted again. */
+  counts: v.optional(
+    v.array(v.tuple([v.string(), v.object({ readings: count, version: v.optional(v.string()) })])),
+    [],
+  ),
+};
+
+type Basis = v.InferOutput<v.ObjectSchema<typeof basisFields, undefined>>;
+
+export interface BasisReview {
+  /** The basis that the summary has once the rooms of `improvedPis` have been computed again. */
+  readonly basis: Basis;
+  readonly improvedPis: ReadonlySet<NodeId>;
+  /** Whether the basis has minutes for every Pi that has published the day. */
+  readonly hasMinutes: boolean;
+  /** Whether a Pi's history has gained readings, but no longer has the summary's level of detail. */
+  readonly isOutgrown: boolean;
+}
+
+/** Compares a saved summary, if there is one, with this Pi's history of that day. */
+export async function reviewBasis(
+  days: HistoryDays,
+  saved: Basis | undefined,
+  [dayMs, untilMs]: Span,
+  giveWay: () => Promise<void>,
+): Promise<BasisReview> {
+  const qualities = new Map(saved?.qualities);
+  const counts = new Map(saved?.counts);
+  const improvedPis = new Set<NodeId>();
+  let isOutgrown = false;
+
+  // A summary also depends on the last hours of the day before.
+  const published = days.published(dayMs);
+  const publishedBefore = days.published(dayMs - DAY_MS);
+  for (const [pi, offeredQuality] of published) {
+    if (offeredQuality === 0 && !publishedBefore.get(pi)) continue;
+
+    const known = { quality: qualities.get(pi) ?? 0, readings: 0, ...counts.get(pi) };
+    const version = findVersion(days, pi, dayMs);
+    const isUnchanged = version !== undefined && version === known.version;
+    if (isUnchanged && offeredQuality <= known.quality) continue;
+
+    await giveWay();
+    const quality = days.storedQuality(pi, dayMs);
+    // Today's summary is replaced every few minutes anyway.
+    const isWholeDay = untilMs === dayMs + DAY_MS;
+    const readings = isWholeDay ? await days.countReadings(pi, [dayMs - BEFORE_MS, untilMs]) : 0;
+
+    // A Pi publishes its hourly means for ten days at once, even if it was off on this day.
+    const hasGrown = readings > known.readings;
+    const hasMoreDetail = quality > Math.max(known.quality, ONLY_HOURS);
+    const isImproved = hasMoreDetail || (hasGrown && quality >= known.quality);
+    if (isImproved) improvedPis.add(pi);
+    else isOutgrown ||= hasGrown;
+
+    qualities.set(pi, Math.max(known.quality, quality));
+    counts.set(pi, { readings: isImproved ? readings : known.readings, version });
+  }
+
+  const hasMinutes = [...published].every(
+    ([pi, offered]) => offered === 0 || (qualities.get(pi) ?? 0) > ONLY_HOURS,
+  );
+  const basis = { qualities: [...qualities], counts: [...counts] };
+  return { basis, improvedPis, hasMinutes, isOutgrown };
+}
+
+/** A basis is better if it has the minutes of more Pis, or else if it has more readings. */
+export function compareBases(left: Basis, right: Basis): number {
+  const rateDetail = ({ qualities }: Basis) =>
+    qualities.reduce((sum, [, quality]) => sum + (quality > ONLY_HOURS ? quality : 0), 0);
+  const countReadings = ({ counts }: Basis) =>
+    counts.reduce((sum, [, { readings }]) => sum + readings, 0);
+  return rateDetail(left) - rateDetail(right) || countReadings(left) - countReadings(right);
+}
+
+function findVersion(days: HistoryDays, pi: NodeId, dayMs: number): string | undefined {
+  const versions = [dayMs - DAY_MS, dayMs].map((startMs) => days.versionOf(pi, startMs));
+  return versions.includes(undefined) ? undefined : versions.join();
+}

@@ -1,0 +1,168 @@
+import assert from "node:assert/strict";
+import { cpSync, mkdtempSync } from "node:fs";
+import { join } from "node:path";
+import test, { type TestContext } from "node:test";
+import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { Publisher } from "#office/history/exchange/publisher";
+import { HistoryRequests } from "#office/history/exchange/requests";
+import { historyFeature } from "#office/history/feature";
+import { spanStart } from "#office/history/storage/tiers";
+import { reportFeature } from "#office/report/feature";
+import { simRemoval } from "../../simulator/trust.ts";
+import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
+
+/** This is enough for an offer, and for the fetches that follow it. */
+const GIVE_BACK_MS = MINUTE_MS;
+
+/** Creates a lab and a hall. The lab has measured 20 °C, a minute after the start of a day. */
+async function labAndHall(context: TestContext) {
+  const office = new MemoryOffice(context);
+  const lab = await office.add("lab-pi", "lab");
+  const hall = await office.add("hall-pi", "hall");
+  const dayMs = spanStart("minute", lab.context.clock.wallMs()) + DAY_MS;
+  const setClocks = (wallMs: number) => {
+    for (const { host } of office.pis) host.parts.clock.step(wallMs - host.parts.clock.wallMs());
+  };
+  const measure = async (degC: number, atMs: number) => {
+    setClocks(atMs);
+    lab.measure(degC, { everyMs: SECOND_MS });
+    await office.run(15 * SECOND_MS);
+  };
+  await office.run(5 * SECOND_MS);
+  await measure(20, dayMs + MINUTE_MS);
+
+  /** Copies the lab's card. The result cuts the lab off, and starts it from that copy. */
+  const copyCard = async () => {
+    const dataDir = mkdtempSync(join(office.folder, "copy"));
+    await lab.stop();
+    cpSync(lab.context.config.dataDir, dataDir, { recursive: true });
+    const disk = lab.host.disk.copy();
+    await lab.start(lab.context.config.dataDir);
+    await office.run(5 * SECOND_MS);
+
+    return async () => {
+      const heal = office.partition([lab], [hall]);
+      await lab.stop();
+      lab.host.disk = disk;
+      await lab.start(dataDir);
+      return heal;
+    };
+  };
+
+  /** Returns the lowest and the highest value of each of the day's first hours that has readings. */
+  const readHours = async (pi: MemoryPi) => {
+    const period = { fromMs: dayMs, toMs: dayMs + 2 * HOUR_MS, stepMs: HOUR_MS };
+    const query = { room: "lab", kind: "temperature", ...period } as const;
+    const { points, complete } = await office.wait(pi.use(historyFeature).chart(query));
+    return { hours: points.map(({ min, max }) => [min, max]), complete };
+  };
+  return { office, lab, hall, dayMs, setClocks, measure, copyCard, readHours };
+}
+
+test("a fetch doesn't replace a richer copy, and the origin gets its readings back", async (context) => {
+  const { office, lab, hall, dayMs, measure, copyCard, readHours } = await labAndHall(context);
+  const restoreCard = await copyCard();
+  await measure(22, dayMs + 30 * MINUTE_MS);
+  await measure(25, dayMs + HOUR_MS + MINUTE_MS);
+  await measure(0, dayMs + 2 * HOUR_MS + MINUTE_MS);
+
+  // While it is cut off, the lab publishes its first hour with 19 instead of 22, and not the second.
+  const heal = await restoreCard();
+  await measure(19, dayMs + 40 * MINUTE_MS);
+  await measure(0, dayMs + 3 * HOUR_MS);
+  await office.run(30 * SECOND_MS);
+  heal();
+  await office.run(2 * GIVE_BACK_MS);
+
+  const whole = {
+    hours: [
+      [19, 22],
+      [25, 25],
+    ],
+    complete: true,
+  };
+  for (const pi of [hall, lab]) assert.deepEqual(await readHours(pi), whole, pi.host.name);
+});
+
+test("a Pi with an older card merges what it had published before it publishes again", async (context) => {
+  const { office, lab, dayMs, measure, copyCard, readHours } = await labAndHall(context);
+  const restoreCard = await copyCard();
+  await measure(22, dayMs + 30 * MINUTE_MS);
+  await measure(0, dayMs + 2 * HOUR_MS + MINUTE_MS);
+
+  const { mock } = context.mock.method(Publisher.prototype, "publish");
+  (await restoreCard())();
+  await office.run(GIVE_BACK_MS);
+
+  assert.deepEqual((await readHours(lab)).hours, [[20, 22]]);
+  const published = mock.calls.flatMap(({ arguments: [spans] }) => spans ?? []);
+  assert.deepEqual(
+    published.filter(({ startMs }) => startMs === dayMs),
+    [],
+  );
+});
+
+test("a new Pi gets the past of a removed Pi, even if that Pi's list of hashes is gone", async (context) => {
+  const { office, lab, hall, dayMs, setClocks, measure, readHours } = await labAndHall(context);
+  await measure(25, dayMs + HOUR_MS + MINUTE_MS);
+  await measure(0, dayMs + 2 * HOUR_MS + MINUTE_MS);
+
+  // Unlike the operation that removes a Pi, this removal doesn't preserve the lab's hashes.
+  lab.kill();
+  hall.host.process?.node.write(...simRemoval(lab.host.id), "durable");
+  await office.run(GIVE_BACK_MS);
+  const attic = await office.add("attic-pi", "attic");
+  setClocks(hall.context.clock.wallMs());
+  await office.run(GIVE_BACK_MS);
+
+  assert.deepEqual(await readHours(attic), {
+    hours: [
+      [20, 20],
+      [25, 25],
+    ],
+    complete: true,
+  });
+});
+
+test("a saved day of the report is computed again when its minutes grow", async (context) => {
+  const { office, lab, hall, dayMs, measure, copyCard } = await labAndHall(context);
+  const restoreCard = await copyCard();
+  await measure(30, dayMs + 5 * HOUR_MS);
+  await measure(0, dayMs + DAY_MS + HOUR_MS);
+
+  const readHighest = async (pi: MemoryPi) => {
+    const report = pi.use(reportFeature).complete({ span: [dayMs, dayMs + DAY_MS] });
+    const { rooms } = await office.wait(report);
+    return rooms.find(({ room }) => room === "lab")?.temperature_max_degc;
+  };
+  const heal = await restoreCard();
+  await office.run(GIVE_BACK_MS);
+  assert.equal(await readHighest(lab), 20);
+
+  heal();
+  await office.run(2 * GIVE_BACK_MS);
+  assert.deepEqual([await readHighest(lab), await readHighest(hall)], [30, 30]);
+});
+
+test("an undamaged office sends no offers", async (context) => {
+  const { office, lab, hall, dayMs, setClocks, measure } = await labAndHall(context);
+  const sent = context.mock.method(HistoryRequests.prototype, "send").mock;
+  await measure(21, dayMs + HOUR_MS + MINUTE_MS);
+
+  // The lab is off at the end of an hour and of a day, so the hall closes both before it does.
+  await lab.stop();
+  setClocks(dayMs + DAY_MS + HOUR_MS);
+  await lab.start(lab.context.config.dataDir);
+  await measure(22, dayMs + DAY_MS + HOUR_MS + MINUTE_MS);
+  await office.run(2 * GIVE_BACK_MS);
+
+  lab.kill();
+  hall.host.process?.node.write(...simRemoval(lab.host.id), "durable");
+  await office.run(GIVE_BACK_MS);
+
+  const requests = sent.calls.map(({ arguments: [, request] }) => request);
+  const offers = requests.filter(
+    (request) => request?.wanted === "manifest" && request.hashes.length > 0,
+  );
+  assert.deepEqual(offers, []);
+});
