@@ -29,6 +29,14 @@ const PIS = 8;
 const ROOMS = Array.from({ length: 60 }, (_, at) => `room-${at}`);
 const DAYS = 365;
 const YEAR = `kind=temperature&from=-${DAYS}d`;
+/**
+ * Each room has two thermometers, and one sensor of every other kind. Each chart is measured on
+ * three Pis, from the index `first` on, so that it is their first chart of all rooms.
+ */
+const YEAR_CHARTS = {
+  "two sensors": { kind: "temperature", first: 5 },
+  "one sensor": { kind: "humidity", first: 2 },
+};
 /** A Pi summarises its past days for reports a minute after its start. */
 const SUMMARIES_AFTER_MS = 65_000;
 /** A Pi is idle if it uses less than this share of a core, and hardly writes, for this long. */
@@ -47,9 +55,14 @@ export async function measure(options: Options): Promise<void> {
 
   await beginStep("charts", options);
   await measureCharts("another Pi's room for a month", pis.slice(2, 5), listRoomCharts);
-  await measureCharts("all rooms for a year", pis.slice(5), async () => [
-    `/v1/history/rooms?${YEAR}`,
-  ]);
+  for (const [sensors, { kind, first }] of Object.entries(YEAR_CHARTS)) {
+    const path = `/v1/history/rooms?kind=${kind}&from=-${DAYS}d`;
+    await measureCharts(
+      `all rooms for a year, with ${sensors}`,
+      pis.slice(first, first + 3),
+      async () => [path],
+    );
+  }
   await measureExport(second, options);
   await measureRestarts(pis.slice(2, 5));
   await measureNewPi(office, options);
@@ -74,7 +87,8 @@ async function startOffice(office: RealOffice, { program }: Options): Promise<Pi
   for (const [at, pi] of pis.entries()) {
     const rooms = ROOMS.filter((_, room) => room % PIS === at);
     const copyTo = pis.filter((other) => other !== pi);
-    await writeHistory(pi, { rooms, kinds: GENERATED_KINDS, days: DAYS, endMs, copyTo });
+    const sensors = { rooms, kinds: GENERATED_KINDS, hasSecondThermometer: true };
+    await writeHistory(pi, { ...sensors, days: DAYS, endMs, copyTo });
   }
 
   progress("waiting until the Pis have checked and summarised their history");

@@ -43,6 +43,8 @@ interface Past {
   readonly rooms: readonly string[];
   /** By default, only the temperature. */
   readonly kinds?: readonly GeneratedKind[];
+  /** Whether each room has a second thermometer, which is called "wall-lab" in "lab". */
+  readonly hasSecondThermometer?: boolean;
   /** The history starts at midnight in UTC, this many days before its end. At most 730. */
   readonly days: number;
   /** The history ends at the last full hour before this time, which is now by default. */
@@ -66,8 +68,12 @@ export async function writeHistory(node: NodeProcess, past: Past): Promise<void>
 
   const batch = await runAlone(node, (context) => {
     const names = rooms.flatMap((room) => {
-      const sensor = `air-${room.replace(/^room-/, "")}`;
-      return kinds.map((kind) => ({ origin: context.self, sensor, kind, room }));
+      const nameOf = (prefix: string, kind: GeneratedKind) => {
+        const sensor = `${prefix}-${room.replace(/^room-/, "")}`;
+        return { origin: context.self, sensor, kind, room };
+      };
+      const second = past.hasSecondThermometer ? [nameOf("wall", "temperature")] : [];
+      return [...kinds.map((kind) => nameOf("air", kind)), ...second];
     });
     const series = names.map((name) => ({ number: ++lastSeriesNumber, name }));
     const put = series.flatMap(({ number, name }) => createRows(number, name, startMs, endMs));
@@ -140,10 +146,15 @@ function createRows(series: number, name: GeneratedSeries, firstMs: Millis, endM
   return rows;
 }
 
-function createBuckets({ room, kind }: GeneratedSeries, tier: Tier, fromMs: Millis, toMs: Millis) {
+function createBuckets(
+  { room, sensor, kind }: GeneratedSeries,
+  tier: Tier,
+  fromMs: Millis,
+  toMs: Millis,
+) {
   const { middle, swing } = WAVES[kind];
   const seed = sha256(Buffer.from(room)).readUInt16BE();
-  const random = new SeededRandom(seed);
+  const random = new SeededRandom(sensor.startsWith("air") ? seed : seed + 1);
   const stepMs = Math.max(READING_EVERY_MS, PLANS[tier].bucketMs);
   const count = stepMs / READING_EVERY_MS;
   const spread = tier === "raw" ? 0 : toSteps(kind, (swing * NOISE) / 2);

@@ -9,6 +9,7 @@ import { HttpSink } from "../integrations/integrations-sinks.ts";
 import { noMosquitto } from "../integrations/mosquitto.ts";
 import {
   assertHasYears,
+  exportYear,
   readOwnYears,
   waitForCatchUp,
   writeYears,
@@ -22,7 +23,7 @@ import { addPastReadings, readStoredData } from "./upgrade/stored-data.ts";
 const STEP_MS_MAX = 120_000;
 /** A warning is sent within five minutes. */
 const MESSAGE_MS_MAX = 300_000;
-/** A built checkout of the previous version, which is 0.7.0 (commit da04e871d). */
+/** A built checkout of the previous version, which is 0.8.0 (commit 90c574f21). */
 const OLD = process.env.WATERCOOLER_OLD ?? "";
 const OLD_PROGRAM = join(OLD, "bin/watercooler.js");
 const skip =
@@ -95,9 +96,13 @@ test("a mesh is upgraded from an older version one node at a time, and can go ba
   assert.equal((await nodes[0]?.get<{ readonly value: number }>(target))?.value, 21);
 });
 
-test("every Pi still has a year of history after an upgrade", { skip }, async (t) => {
-  const { nodes, restartWith } = await startOlderOffice(t, SIZE, writeYears);
+test("five Pis still export the same year of history after each step of an upgrade", {
+  skip,
+}, async (t) => {
+  const { nodes, restartWith } = await startOlderOffice(t, 5, writeYears);
   const years = await readOwnYears(nodes);
+  await Promise.all(nodes.map(waitForCatchUp));
+  const exported = await exportYear(nodes[0] as NodeProcess);
 
   for (const index of nodes.keys()) {
     await restartWith(index, []);
@@ -105,6 +110,7 @@ test("every Pi still has a year of history after an upgrade", { skip }, async (t
     for (const node of nodes) {
       await waitForCatchUp(node);
       await assertHasYears(node, years);
+      assert.ok((await exportYear(node)) === exported, `${node.plan.name} has another export`);
     }
   }
 });

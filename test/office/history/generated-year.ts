@@ -11,7 +11,7 @@ import { until } from "../../support/until.ts";
 const DAYS = 365;
 const END_MS = Date.now();
 const TODAY_MS = END_MS - (END_MS % DAY_MS);
-const YEAR = `from=${instant(TODAY_MS - DAYS * DAY_MS)}&to=${instant(TODAY_MS)}&step=12h`;
+const YEAR = `from=${instant(TODAY_MS - DAYS * DAY_MS)}&to=${instant(TODAY_MS)}`;
 
 /** The points of each room's year, by the room's key. */
 type Years = ReadonlyMap<string, HistoryDocument["points"]>;
@@ -24,7 +24,15 @@ export async function writeYears(nodes: readonly NodeProcess[]): Promise<void> {
 }
 
 export function readYear(node: NodeProcess, room: string): Promise<HistoryDocument> {
-  return node.send("GET", `/v1/history?room=${room}&kind=temperature&${YEAR}`);
+  return node.send("GET", `/v1/history?room=${room}&kind=temperature&${YEAR}&step=12h`);
+}
+
+/** Exports the year of all rooms as CSV, with a row for each minute where minutes are stored. */
+export async function exportYear({ api }: NodeProcess): Promise<string> {
+  const headers = { accept: "text/csv" };
+  const response = await fetch(`${api}/v1/history/rooms?kind=temperature&${YEAR}`, { headers });
+  assert.equal(response.status, 200);
+  return response.text();
 }
 
 /** Reads each room's year from the node that recorded it. */
