@@ -274,7 +274,10 @@ export class CatchUp {
     if (outcome === "settled") this.inventory.settle(span);
     else if (outcome === "ahead") this.inventory.noteAhead(span);
     else {
-      const waitMs = Math.min(RETRY_MS_MAX, RETRY_MS_MIN * 2 ** span.failures);
+      // Confirm a denial soon, even after many failures, because answers are incomplete until then.
+      const isUnconfirmed = outcome === "denied" && span.denials < DENIALS_MAX;
+      const doublings = isUnconfirmed ? span.denials : span.failures;
+      const waitMs = Math.min(RETRY_MS_MAX, RETRY_MS_MIN * 2 ** doublings);
       span.dueMs = this.context.clock.monotonicMs() + waitMs;
       span.failures += 1;
       if (outcome === "denied") span.denials += 1;

@@ -38,7 +38,7 @@ export const EVENTS: Readonly<Record<string, (scene: Scene) => unknown>> = {
   "power cut": (scene) => {
     const { office, member } = scene;
     member.pi.kill("powerCut");
-    for (const [reading, sinceMs] of member.shown) {
+    for (const [reading, { sinceMs }] of member.shown) {
       if (sinceMs > office.world.scheduler.nowMs - UNSAVED_MS) member.shown.delete(reading);
     }
     planRestart(scene);
@@ -165,10 +165,7 @@ function fillCard({ office, member, turns }: Scene): void {
   file.capacity = () => bytes;
   member.wasFull = true;
   member.shown.clear();
-  office.after(turns + 6, () => {
-    delete (file as Partial<HistoryFile>).capacity;
-    office.lastFullMs = office.nowMs();
-  });
+  office.after(turns + 6, () => delete (file as Partial<HistoryFile>).capacity);
 }
 
 function setWrongClock({ office, member, turns }: Scene): void {

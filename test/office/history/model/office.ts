@@ -24,8 +24,8 @@ export interface Member {
   sensors: readonly string[];
   /** The folder of its history file, which it uses at its next start. */
   dataDir: string;
-  /** The readings that it has shown, and since when on the simulator's clock. */
-  readonly shown: Map<Reading, Millis>;
+  /** The readings that it has shown: since when in virtual time, and whether from a finer tier. */
+  readonly shown: Map<Reading, { sinceMs: Millis; inDetail: boolean }>;
   copy?: CardCopy;
   isCutOff: boolean;
   /** How far its clock is ahead of the office's time. */
@@ -43,8 +43,6 @@ export class PlayedOffice extends TrustedOffice {
   /** The readings of each import, by its ID, and the IDs of the imports that were deleted. */
   readonly imports = new Map<string, readonly Reading[]>();
   readonly deletedImports = new Set<string>();
-  /** The latest time at which a card was full. */
-  lastFullMs: Millis = 0;
   private readonly random: SeededRandom;
   private turn = 0;
   private planned: { readonly turn: number; run(): unknown }[] = [];

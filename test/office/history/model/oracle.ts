@@ -25,8 +25,12 @@ export async function observe(office: PlayedOffice): Promise<void> {
     for (const query of ledger.listCharts()) {
       const imported = (await imports.charts.steps(query)).rows(query.fromMs);
       const points = [...(await days.charts.draw(query)), ...imported];
+      const details = await days.charts.draw({ ...query, tiers: ["raw", "minute"] });
+      const detailed = new Set(ledger.recognise(query.device, details));
+
       for (const reading of ledger.recognise(query.device, points)) {
-        if (!shown.has(reading)) shown.set(reading, world.scheduler.nowMs);
+        const { sinceMs = world.scheduler.nowMs, inDetail = false } = shown.get(reading) ?? {};
+        shown.set(reading, { sinceMs, inDetail: inDetail || detailed.has(reading) });
       }
     }
   };
@@ -61,9 +65,10 @@ export async function judge(office: PlayedOffice): Promise<string[]> {
   const faults = [...(await judgeReports(office)), ...(await judgeExclusions(office))];
   const deleted = await listDeletedReadings(office);
   const owed = listOwed(office);
-  // A full card deletes the finer tiers first. If a part of a day's minutes is then all that is left
-  // of them in the office, a detailed chart only shows that part.
-  const owedInDetail = owed.filter(({ atMs }) => atMs > office.lastFullMs);
+  // If all Pis have lost some of a day's minutes, a detailed chart only shows the rest of them.
+  const owedInDetail = owed.filter((reading) =>
+    office.members.some(({ shown }) => shown.get(reading)?.inDetail),
+  );
 
   for (const member of office.members) {
     const { name } = member.pi.host;
