@@ -70,10 +70,12 @@ export async function reviewBasis(
     const hasMoreDetail = quality > Math.max(known.quality, ONLY_HOURS);
     const isImproved = hasMoreDetail || (hasGrown && quality >= known.quality);
     if (isImproved) improvedPis.add(pi);
-    else isOutgrown ||= hasGrown;
-
     qualities.set(pi, Math.max(known.quality, quality));
-    counts.set(pi, { readings: isImproved ? readings : known.readings, version });
+
+    // An outgrown summary keeps its old version, so that we go on asking for a better one. Without a
+    // count, which 0.8.0 didn't save, we have to assume that it had all readings.
+    if (hasGrown && !isImproved && counts.has(pi)) isOutgrown = true;
+    else counts.set(pi, { readings: Math.max(readings, known.readings), version });
   }
 
   const hasMinutes = [...published].every(

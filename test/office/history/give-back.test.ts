@@ -6,6 +6,7 @@ import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { Publisher } from "#office/history/exchange/publisher";
 import { HistoryRequests } from "#office/history/exchange/requests";
 import { historyFeature } from "#office/history/feature";
+import { SqliteHistory } from "#office/history/storage/file-sqlite";
 import { spanStart } from "#office/history/storage/tiers";
 import { reportFeature } from "#office/report/feature";
 import { simRemoval } from "../../simulator/trust.ts";
@@ -165,4 +166,16 @@ test("an undamaged office sends no offers", async (context) => {
     (request) => request?.wanted === "manifest" && request.hashes.length > 0,
   );
   assert.deepEqual(offers, []);
+});
+
+test("an office writes nothing while idle, even if it keeps readings for longer than minutes", async (context) => {
+  const { office, lab, dayMs, measure } = await labAndHall(context);
+  await lab.setOffice({ history: { raw: "7d", minutes: "1d" } });
+  for (const days of [5, 11, 22]) await measure(20 + days, dayMs + days * DAY_MS);
+  await office.run(GIVE_BACK_MS);
+
+  const { mock } = context.mock.method(SqliteHistory.prototype, "commit");
+  await office.run(10 * SECOND_MS);
+  const changes = mock.calls.flatMap(({ arguments: [batch] }) => batch?.put ?? batch?.drop ?? []);
+  assert.deepEqual(changes, []);
 });

@@ -36,7 +36,7 @@ import { SLICE_MS_MAX } from "../slices.ts";
 import type { HashedSpan } from "../storage/file-port.ts";
 import { decodePacked } from "../storage/segment.ts";
 import type { Addition } from "../storage/segment-store.ts";
-import { UNSIGNED_QUOTA } from "../storage/series-index.ts";
+import { OFFERED_QUOTA } from "../storage/series-index.ts";
 import { keyOfSpan, PLANS, type SpanId, spanStart, type Tier } from "../storage/tiers.ts";
 import type { Inventory, MissingSpan } from "./inventory.ts";
 import { decodeManifest } from "./manifest.ts";
@@ -385,9 +385,8 @@ export class CatchUp {
     if (keyOfSpan({ origin: series.origin, tier, startMs }) !== keyOfSpan(version))
       return undefined;
 
-    // The lower quota keeps an offer from bringing back a series that was deleted to make room.
     const isPublished = version.source === "published";
-    const state = this.recorder.index.find(series, isPublished ? 1 : UNSIGNED_QUOTA);
+    const state = this.recorder.index.find(series, isPublished ? 1 : OFFERED_QUOTA);
     return state && { state, segment, published: isPublished ? encoded : undefined };
   }
 

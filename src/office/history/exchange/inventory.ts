@@ -2,7 +2,8 @@
 // explains the terms. A span is in one of three states:
 // - "settled": our copy has the published hash, or we have no space for the span.
 // - "missing": we haven't merged the published version yet. `catch-up.ts` fetches it.
-// - "ahead": we have more than is published. `give-back.ts` passes that on.
+// - "ahead": we have more than is published. `give-back.ts` passes that on. If no node has the
+//   published version any more, our copy is passed on as well, while the span stays missing.
 //
 // This node's own spans are treated like all others, because its file can be damaged or outdated
 // too. The inventory also decides which spans the retention keeps, so a node stores exactly the
@@ -13,9 +14,14 @@ import type { NodeId } from "#base/id";
 import type { Millis } from "#base/time/time";
 import type { NodeContext } from "#mesh/node-context";
 import type { Recorder } from "../recorder.ts";
-import type { Retention } from "../storage/retention.ts";
+import {
+  findKeptFromMs,
+  findRolledUpUntilMs,
+  type KnownSpans,
+  type Retention,
+} from "../storage/retention.ts";
 import { PLANS, type SpanId, spanStart, TIERS, type Tier } from "../storage/tiers.ts";
-import type { Publisher } from "./publisher.ts";
+import type { ClosedSpan, Publisher } from "./publisher.ts";
 import type { SegmentServer } from "./segment-server.ts";
 import type { VerifiedSpans } from "./verified-spans.ts";
 
@@ -46,6 +52,12 @@ export interface AheadSpan extends SpanId {
   dueMs: Millis | undefined;
 }
 
+interface TierSpans extends KnownSpans {
+  readonly published: readonly ClosedSpan[];
+  /** Like `pastStarts`, with the spans in the future. */
+  readonly starts: readonly Millis[];
+}
+
 /** An origin's spans in one tier. Each key is a span's start, divided by its length. */
 interface TierInventory {
   /** The fingerprints of the published hashes of the settled spans. */
@@ -57,7 +69,7 @@ interface TierInventory {
   readonly changed: Set<number>;
   /** The start of the oldest span that the retention keeps. */
   readonly fromMs: Millis;
-  /** The end of the newest published span, or 0 if there is none. */
+  /** The end of the newest published span that has begun, or 0 if there is none. */
   readonly untilMs: Millis;
 }
 
@@ -162,8 +174,7 @@ export class Inventory {
 
   /** Returns the end of an origin's last closed hour, or 0 if it has none. */
   closedUntilMs(origin: NodeId): Millis {
-    const hours = this.tierOf(origin, "raw");
-    return hours === undefined ? 0 : this.findClosedUntilMs(origin, hours);
+    return this.tierOf(origin, "raw")?.untilMs ?? 0;
   }
 
   /** Returns the share of the published spans that need no more fetching, from 0 to 1. */
@@ -209,40 +220,41 @@ export class Inventory {
     return [...this.origins.values()].flatMap((tiers) => TIERS.map((tier) => tiers[tier]));
   }
 
-  /** Hours in the future come from a clock that was wrong, and say nothing about the present. */
-  private findClosedUntilMs(origin: NodeId, { settled, missing, untilMs }: TierInventory): Millis {
-    const { spanMs } = PLANS.raw;
-    const nowMs = Math.max(this.context.clock.wallMs(), this.recorder.latestMs(origin) ?? 0);
-    if (untilMs - spanMs <= nowMs) return untilMs;
-
-    const past = [...settled.keys(), ...missing.keys()].filter((index) => index * spanMs <= nowMs);
-    return (Math.max(-1, ...past) + 1) * spanMs;
-  }
-
   private readOrigin(origin: NodeId): void {
     const before = this.origins.get(origin);
-    const hour = this.readTier(origin, "hour", Infinity);
-    const minute = this.readTier(origin, "minute", hour.untilMs);
-    const raw = this.readTier(origin, "raw", minute.untilMs);
-    const after = { raw, minute, hour };
+    const all = mapTiers((tier) => this.listSpans(origin, tier));
+    const after = mapTiers((tier) => this.readTier(origin, tier, all));
     this.origins.set(origin, after);
 
-    const closedUntilMs = this.findClosedUntilMs(origin, raw);
-    if (closedUntilMs > 0) this.recorder.noteClosed(origin, closedUntilMs);
+    if (after.raw.untilMs > 0) this.recorder.noteClosed(origin, after.raw.untilMs);
     const hasExpired = (tier: Tier) => after[tier].fromMs > (before?.[tier].fromMs ?? 0);
     if (TIERS.some(hasExpired)) this.recorder.checkRollUps(origin);
   }
 
-  /** Spans from `rolledUpUntilMs` on have no roll-up yet, so they are kept beyond the retention. */
-  private readTier(origin: NodeId, tier: Tier, rolledUpUntilMs: Millis): TierInventory {
-    const { spanMs } = PLANS[tier];
+  /**
+   * Lists the published and the stored spans of an origin in one tier. Those in the future come from
+   * a clock that was wrong. They are exchanged too, but must not make the present look old.
+   */
+  private listSpans(origin: NodeId, tier: Tier): TierSpans {
     const published = this.publisher.publishedBy(origin, tier);
-    const listed = new Set(published.map(({ startMs }) => startMs));
     const stored = this.segmentServer.listStarts(origin, tier);
-    const starts = [...new Set([...listed, ...stored])].sort((left, right) => left - right);
+    const starts = [...new Set([...published.map(({ startMs }) => startMs), ...stored])];
+    starts.sort((left, right) => left - right);
 
-    const fromMs = Math.min(starts.at(-this.retention()[tier]) ?? 0, rolledUpUntilMs);
-    const untilMs = (published.at(-1)?.startMs ?? -spanMs) + spanMs;
+    const nowMs = Math.max(this.context.clock.wallMs(), this.recorder.latestMs(origin) ?? 0);
+    const pastStarts = starts.filter((startMs) => startMs <= nowMs);
+    const last = published.findLast(({ startMs }) => startMs <= nowMs);
+    const untilMs = last === undefined ? 0 : last.startMs + PLANS[tier].spanMs;
+    return { published, starts, pastStarts, untilMs };
+  }
+
+  /** Decides the state of each span that the retention keeps in one tier. */
+  private readTier(origin: NodeId, tier: Tier, all: Record<Tier, TierSpans>): TierInventory {
+    const { spanMs } = PLANS[tier];
+    const { published, starts, untilMs } = all[tier];
+    const listed = new Set(published.map(({ startMs }) => startMs));
+    const fromMs = findKeptFromMs(tier, all, this.retention());
+    const rolledUpUntilMs = findRolledUpUntilMs(tier, all);
     const before = this.origins.get(origin)?.[tier];
     const spans = { ...createEmptyLists(), fromMs, untilMs };
 
@@ -257,7 +269,8 @@ export class Inventory {
       }
 
       // A node that was cut off for longer learns of several spans at once.
-      const isNext = before !== undefined && (published.at(-2)?.startMs ?? -1) < before.untilMs;
+      const previousMs = published.findLast((other) => other.startMs < startMs)?.startMs ?? -1;
+      const isNext = before !== undefined && previousMs < before.untilMs;
       spans.missing.set(indexOf(span), {
         ...span,
         hash,
@@ -308,6 +321,10 @@ function carryOver(span: SpanId, hash: string, before: TierInventory, after: Tie
   const ahead = before.ahead.get(index);
   if (ahead?.hash === hash) after.ahead.set(index, ahead);
   return after.missing.has(index) || after.ahead.has(index);
+}
+
+function mapTiers<T>(create: (tier: Tier) => T): Record<Tier, T> {
+  return { raw: create("raw"), minute: create("minute"), hour: create("hour") };
 }
 
 function createEmptyLists(): Omit<TierInventory, "fromMs" | "untilMs"> {

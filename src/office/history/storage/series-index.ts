@@ -27,6 +27,8 @@ export const SERIES_PER_ORIGIN_MAX = 1_400;
 const SERIES_MAX = 16_384;
 /** Above this fraction of either limit, series that have ended are deleted to make room. */
 const CROWDED_SHARE = 0.9;
+/** An offer can add series up to this fraction, so it can't bring back those that were deleted. */
+export const OFFERED_QUOTA = 0.85;
 /** The limit for one series. It only has more than two if a clock is wrong or a disk fails. */
 const OPEN_HOURS_MAX = 26;
 /** Estimates of the memory that open hours need. */
@@ -37,7 +39,7 @@ const ORIGIN_BYTES_MAX = 8 * 2 ** 20;
 /** Limits for the unsigned readings that peers add. An hour of 200 Pis needs about 4 MB. */
 const UNSIGNED_BYTES_MAX = { origin: 2 * 2 ** 20, all: 16 * 2 ** 20 };
 /** The fraction of the limits on series and readings per hour that unsigned data may fill. */
-export const UNSIGNED_QUOTA = 0.5;
+const UNSIGNED_QUOTA = 0.5;
 
 /**
  * The limits that cause signed readings to be lost.

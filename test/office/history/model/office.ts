@@ -4,9 +4,10 @@
 import { cpSync, mkdtempSync } from "node:fs";
 import { join } from "node:path";
 import { randomInt, SeededRandom } from "#base/random";
-import { type Millis, SECOND_MS } from "#base/time/time";
+import { DAY_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { sampleTable } from "#office/devices/tables";
 import { historyFeature } from "#office/history/feature";
+import { settingsFeature } from "#office/settings/feature";
 import type { MemoryPi } from "../../../support/memory-office.ts";
 import { TrustedOffice } from "../../../trust/trusted-office.ts";
 import { Ledger, type Reading } from "./ledger.ts";
@@ -43,6 +44,8 @@ export class PlayedOffice extends TrustedOffice {
   /** The readings of each import, by its ID, and the IDs of the imports that were deleted. */
   readonly imports = new Map<string, readonly Reading[]>();
   readonly deletedImports = new Set<string>();
+  /** The readings of the hours that a clock went back to after their minutes may have expired. */
+  readonly revisited = new Set<Reading>();
   private readonly random: SeededRandom;
   private turn = 0;
   private planned: { readonly turn: number; run(): unknown }[] = [];
@@ -151,6 +154,13 @@ export class PlayedOffice extends TrustedOffice {
 
     pi.measure(this.ledger.nextValue(), { sensor });
     const written = replica.get(self, sampleTable.entryKey(sensor));
-    if (written !== undefined) this.ledger.add(sensor, written.entry.stamp.wallMs);
+    if (written === undefined) return;
+
+    const { atMs } = this.ledger.add(sensor, written.entry.stamp.wallMs);
+    const hour = this.ledger.inHour(sensor, atMs);
+    const { minutesMs } = pi.use(settingsFeature).now.history;
+    if (hour.length > 1 && atMs < this.nowMs() - minutesMs + DAY_MS) {
+      for (const reading of hour) this.revisited.add(reading);
+    }
   }
 }

@@ -3,6 +3,7 @@
 // A reading is "owed" if a Pi has shown it, and that Pi's storage wasn't harmed afterwards. In the
 // end, every Pi must show all owed readings, and all Pis must give the same report.
 
+import { mock } from "node:test";
 import { isDeepStrictEqual } from "node:util";
 import { DAY_MS, SECOND_MS } from "#base/time/time";
 import { instant } from "#feature/fields";
@@ -56,6 +57,18 @@ export async function readReport(office: PlayedOffice, { pi, aheadMs }: Member) 
   ]);
 }
 
+/** Checks that the exchange has come to an end, and doesn't wear out the cards. */
+async function judgeRest(office: PlayedOffice): Promise<string[]> {
+  const files = office.members.map(({ pi }) => pi.use(historyFeature).imports.store.file);
+  const spies = files.map((file) => mock.method(file, "commit").mock);
+  await office.pass(10 * SECOND_MS);
+
+  const batches = spies.flatMap(({ calls }) => calls.map(({ arguments: [batch] }) => batch));
+  const count = batches.flatMap((batch) => batch?.put ?? []).length;
+  for (const spy of spies) spy.restore();
+  return count === 0 ? [] : [`The Pis have written ${count} segments while nothing happened.`];
+}
+
 /** Returns the faults of an office in which everything has been repaired. */
 export async function judge(office: PlayedOffice): Promise<string[]> {
   // Reading finds damage, which then takes a moment to repair.
@@ -84,14 +97,20 @@ export async function judge(office: PlayedOffice): Promise<string[]> {
     report(owedInDetail.filter(isIn(coarsest)).filter(isNotIn(finest)), "hides readings in detail");
     report(owed.filter(isIn(incomplete)), "calls readings incomplete");
   }
-  return faults;
+  return [...faults, ...(await judgeRest(office))];
 }
 
 function listOwed(office: PlayedOffice): Reading[] {
   const shown = new Set(office.members.flatMap((member) => [...member.shown.keys()]));
   const deleted = new Set([...office.deletedImports].flatMap((id) => office.imports.get(id) ?? []));
-  // A clock that was ahead leaves an hour in the future, which isn't exchanged until it has ended.
-  return [...shown].filter(isNotIn(deleted)).filter(({ atMs }) => atMs <= office.nowMs());
+  return (
+    [...shown]
+      .filter(isNotIn(deleted))
+      // A clock that was ahead leaves an hour in the future, which isn't exchanged until it has ended.
+      .filter(({ atMs }) => atMs <= office.nowMs())
+      // Of two different parts of an hourly average, only the fuller one survives.
+      .filter(isNotIn(office.revisited))
+  );
 }
 
 /** A Pi whose card was full has deleted readings, and must not fetch them again. */
