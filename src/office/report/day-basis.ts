@@ -65,17 +65,26 @@ export async function reviewBasis(
     const isWholeDay = untilMs === dayMs + DAY_MS;
     const readings = isWholeDay ? await days.countReadings(pi, [dayMs - BEFORE_MS, untilMs]) : 0;
 
-    // A Pi publishes its hourly means for ten days at once, even if it was off on this day.
     const hasGrown = readings > known.readings;
+    // While a day is being exchanged, its tiers can differ, so the count alone proves nothing. And
+    // if all Pis have lost readings, the report must still agree with that of a new Pi.
+    const hasSettledAnew =
+      version !== undefined && (known.version === undefined || readings < known.readings);
+    // A Pi publishes its hourly means for ten days at once, even if it was off on this day.
     const hasMoreDetail = quality > Math.max(known.quality, ONLY_HOURS);
-    const isImproved = hasMoreDetail || (hasGrown && quality >= known.quality);
+    const hasOtherReadings = hasGrown || (hasSettledAnew && known.readings > 0);
+    const isImproved = hasMoreDetail || (hasOtherReadings && quality >= known.quality);
     if (isImproved) improvedPis.add(pi);
     qualities.set(pi, Math.max(known.quality, quality));
 
     // An outgrown summary keeps its old version, so that we go on asking for a better one. Without a
     // count, which 0.8.0 didn't save, we have to assume that it had all readings.
     if (hasGrown && !isImproved && counts.has(pi)) isOutgrown = true;
-    else counts.set(pi, { readings: Math.max(readings, known.readings), version });
+    else
+      counts.set(pi, {
+        readings: isImproved ? readings : Math.max(readings, known.readings),
+        version,
+      });
   }
 
   const hasMinutes = [...published].every(

@@ -150,9 +150,10 @@ export class DayCache {
         JSON.stringify([own.qualities, own.counts]) ||
       filled.length !== filledBefore.size ||
       filled.some(([room, day]) => day !== filledBefore.get(room));
-    if (hasChanged && this.isKept(dayMs)) {
-      // Reading the day may have revealed damage, which starts a new fetch.
-      const isProvisional = saved?.isProvisional ?? (wasFetching || isFetching());
+    // Reading the day may have revealed damage, which starts a new fetch.
+    const isProvisional = wasFetching || isFetching();
+    const wouldSpoil = isProvisional && own !== undefined && !own.isProvisional;
+    if (hasChanged && !wouldSpoil && this.isKept(dayMs)) {
       const day = { untilMs, ...basis, rooms: [...rooms], filled, isSettled, isProvisional };
       days.save(dayMs, JSON.stringify(day));
     }

@@ -239,10 +239,11 @@ export class CatchUp {
     const peer = from && findReachedPeer(this.context, from);
     if (offer === undefined || peer === undefined || !this.recorder.isReady()) return;
 
-    const isKnown = this.segmentServer.manifestHash(offer) === offer.hash;
-    if (isKnown || this.recorder.space.isDropped(offer)) return;
+    if (this.segmentServer.manifestHash(offer) === offer.hash) return;
 
-    await this.fetchFrom(peer, { ...offer, source: "offered" });
+    // Without space for the span, we publish the peer's hash, so that the other nodes get its copy.
+    if (this.recorder.space.isDropped(offer)) this.publisher.publish([offer]);
+    else await this.fetchFrom(peer, { ...offer, source: "offered" });
   }
 
   /**
