@@ -243,8 +243,6 @@ export class Recorder {
   store(additions: readonly Addition[]): boolean {
     const { file, segments, onChanged } = this.parts;
     const put = segments.merge(additions, (state) => this.sealFor(state));
-    // Reading the stored segments may have revealed that the file is damaged.
-    this.restoreLostFile();
     const isSaved = this.index.saveWith(file, { put });
     this.restoreLostFile();
     if (!isSaved) return false;

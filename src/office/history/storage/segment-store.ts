@@ -13,7 +13,7 @@ import type { Hash } from "#base/rendezvous";
 import type { Millis } from "#base/time/time";
 import type { OpenHour } from "../readings.ts";
 import { rollUpSorted } from "./bucket.ts";
-import type { HistoryFile, Seal, SegmentRow } from "./file-port.ts";
+import type { HistoryFile, Seal, SegmentId, SegmentRow } from "./file-port.ts";
 import { mergeReadings, mergeSegments } from "./merge.ts";
 import { PackedBuckets } from "./packed-buckets.ts";
 import {
@@ -78,13 +78,17 @@ export class SegmentStore {
       const merged = this.addFiner(state, joined, startMs + PLANS[tier].spanMs);
       if (merged.buckets.length === 0) continue;
 
-      const row: SegmentRow =
-        published !== undefined && merged === segment
-          ? { series: state.number, tier, startMs, seal: "sealed", ...published }
-          : this.row(state, unpackSegment(merged), sealOf(state));
+      const isPublished = published !== undefined && merged === segment;
+      const row: SegmentRow = isPublished
+        ? { series: state.number, tier, startMs, seal: "sealed", ...published }
+        : this.row(state, unpackSegment(merged), sealOf(state));
       if (stored && stored.row.seal !== "early" && equalBytes(stored.row.hash, row.hash)) continue;
 
       changes.set(keyOf(state, tier, startMs), { row, segment: merged });
+      // Another node's published roll-up already contains its published parts. Checking that would
+      // cost a new Pi a fifth of its time.
+      if (isPublished && sealOf(state) === "open" && this.hasSealedRollUp(row)) continue;
+
       this.addToRollUps(state, merged, sealOf(state), changes);
     }
     return [...changes.values()].map(({ row }) => row);
@@ -141,6 +145,12 @@ export class SegmentStore {
       (merged, tier) => addRolledUp(merged, this.packed(state, tier, rollUp.startMs, toMs)),
       rollUp,
     );
+  }
+
+  private hasSealedRollUp({ series, tier: finer, startMs }: SegmentId): boolean {
+    const [tier] = coarserThan(finer);
+    const head = tier && this.file.head({ series, tier, startMs: spanStart(tier, startMs) });
+    return head?.seal === "sealed";
   }
 
   /** Merges a segment into the finished roll-ups that cover it. An early one reads it later. */
