@@ -94,6 +94,11 @@ export async function reviewBasis(
   return { basis, improvedPis, hasMinutes, isOutgrown };
 }
 
+/** Prepares a neighbour's summary, so that this Pi computes it again where it has as much detail. */
+export function withoutVersions<Day extends Basis>(day: Day): Day {
+  return { ...day, counts: day.counts.map(([pi, { readings }]) => [pi, { readings }]) };
+}
+
 /** A basis is better if it has the minutes of more Pis, or else if it has more readings. */
 export function compareBases(left: Basis, right: Basis): number {
   const rateDetail = ({ qualities }: Basis) =>

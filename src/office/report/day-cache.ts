@@ -24,7 +24,13 @@ import type { Span } from "../history/charts.ts";
 import { historyFeature } from "../history/feature.ts";
 import type { SeriesName } from "../history/storage/segment.ts";
 import { REPORT_DAYS } from "../history/storage/tiers.ts";
-import { type BasisReview, basisFields, compareBases, reviewBasis } from "./day-basis.ts";
+import {
+  type BasisReview,
+  basisFields,
+  compareBases,
+  reviewBasis,
+  withoutVersions,
+} from "./day-basis.ts";
 import {
   changedExclusions,
   correctDay,
@@ -294,6 +300,7 @@ export class DayCache {
     return answers
       .flatMap((text) => parseSavedDay(text, untilMs) ?? [])
       .filter(({ isProvisional }) => !isProvisional)
+      .map(withoutVersions)
       .sort((left, right) => compareBases(right, left))[0];
   }
 

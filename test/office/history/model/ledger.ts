@@ -44,6 +44,11 @@ export class Ledger {
     return this.byHour.get(`${sensor} ${startOfHour(atMs)}`) ?? [];
   }
 
+  /** Counts the readings of a set that a sensor has taken in the same hour as this one. */
+  countInHour({ sensor, atMs }: Reading, readings: ReadonlySet<Reading>): number {
+    return this.inHour(sensor, atMs).filter((reading) => readings.has(reading)).length;
+  }
+
   /** Returns hourly charts that together cover all readings, each for one sensor. */
   listCharts(): (HistoryQuery & { device: string })[] {
     const charts = [];

@@ -4,10 +4,10 @@
 import { cpSync, mkdtempSync } from "node:fs";
 import { join } from "node:path";
 import { randomInt, SeededRandom } from "#base/random";
-import { DAY_MS, type Millis, SECOND_MS } from "#base/time/time";
+import { type Millis, SECOND_MS } from "#base/time/time";
 import { sampleTable } from "#office/devices/tables";
 import { historyFeature } from "#office/history/feature";
-import { settingsFeature } from "#office/settings/feature";
+import type { Tier } from "#office/history/storage/tiers";
 import type { MemoryPi } from "../../../support/memory-office.ts";
 import { TrustedOffice } from "../../../trust/trusted-office.ts";
 import { Ledger, type Reading } from "./ledger.ts";
@@ -20,13 +20,22 @@ interface CardCopy {
   readonly disk: MemoryPi["host"]["disk"];
 }
 
+/** What a Pi has shown of a reading. */
+interface Sighting {
+  /** When the Pi first showed the reading, on the simulator's clock. */
+  readonly sinceMs: Millis;
+  /** The tiers that the Pi has had the reading in. */
+  readonly tiers: Set<Tier>;
+  /** How many readings of that hour the Pi showed. */
+  countInHour: number;
+}
+
 export interface Member {
   readonly pi: MemoryPi;
   sensors: readonly string[];
   /** The folder of its history file, which it uses at its next start. */
   dataDir: string;
-  /** The readings that it has shown: since when in virtual time, and whether from a finer tier. */
-  readonly shown: Map<Reading, { sinceMs: Millis; inDetail: boolean }>;
+  readonly shown: Map<Reading, Sighting>;
   copy?: CardCopy;
   isCutOff: boolean;
   /** How far its clock is ahead of the office's time. */
@@ -44,8 +53,6 @@ export class PlayedOffice extends TrustedOffice {
   /** The readings of each import, by its ID, and the IDs of the imports that were deleted. */
   readonly imports = new Map<string, readonly Reading[]>();
   readonly deletedImports = new Set<string>();
-  /** The readings of the hours that a clock went back to after their minutes may have expired. */
-  readonly revisited = new Set<Reading>();
   private readonly random: SeededRandom;
   private turn = 0;
   private planned: { readonly turn: number; run(): unknown }[] = [];
@@ -154,13 +161,6 @@ export class PlayedOffice extends TrustedOffice {
 
     pi.measure(this.ledger.nextValue(), { sensor });
     const written = replica.get(self, sampleTable.entryKey(sensor));
-    if (written === undefined) return;
-
-    const { atMs } = this.ledger.add(sensor, written.entry.stamp.wallMs);
-    const hour = this.ledger.inHour(sensor, atMs);
-    const { minutesMs } = pi.use(settingsFeature).now.history;
-    if (hour.length > 1 && atMs < this.nowMs() - minutesMs + DAY_MS) {
-      for (const reading of hour) this.revisited.add(reading);
-    }
+    if (written !== undefined) this.ledger.add(sensor, written.entry.stamp.wallMs);
   }
 }

@@ -5,11 +5,12 @@
 
 import { mock } from "node:test";
 import { isDeepStrictEqual } from "node:util";
+import { getOrCreate } from "#base/maps";
 import { DAY_MS, SECOND_MS } from "#base/time/time";
 import { instant } from "#feature/fields";
 import { historyFeature } from "#office/history/feature";
 import type { ExclusionDocument, ImportDocument } from "#office/history/schemas";
-import { TIERS } from "#office/history/storage/tiers";
+import { TIERS, type Tier } from "#office/history/storage/tiers";
 import { reportFeature } from "#office/report/feature";
 import { settingsFeature } from "#office/settings/feature";
 import type { Reading } from "./ledger.ts";
@@ -17,6 +18,12 @@ import type { Member, PlayedOffice } from "./office.ts";
 
 /** The report covers this many days, if the office keeps minutes for longer. */
 const REPORT_DAYS_MAX = 20;
+/** The orders in which charts with steps of hours, seconds and minutes prefer the tiers. */
+const COARSEST_FIRST = ["hour", "minute", "raw"] as const;
+const FINER_FIRST = [
+  ["raw", "minute", "hour"],
+  ["minute", "raw", "hour"],
+] as const;
 
 /** Notes what each running Pi shows, without making it fetch anything. */
 export async function observe(office: PlayedOffice): Promise<void> {
@@ -25,13 +32,18 @@ export async function observe(office: PlayedOffice): Promise<void> {
     const { days, imports } = pi.use(historyFeature);
     for (const query of ledger.listCharts()) {
       const imported = (await imports.charts.steps(query)).rows(query.fromMs);
-      const points = [...(await days.charts.draw(query)), ...imported];
-      const details = await days.charts.draw({ ...query, tiers: ["raw", "minute"] });
-      const detailed = new Set(ledger.recognise(query.device, details));
-
-      for (const reading of ledger.recognise(query.device, points)) {
-        const { sinceMs = world.scheduler.nowMs, inDetail = false } = shown.get(reading) ?? {};
-        shown.set(reading, { sinceMs, inDetail: inDetail || detailed.has(reading) });
+      for (const tier of TIERS) {
+        const points = await days.charts.draw({ ...query, tiers: [tier] });
+        const readings = new Set(ledger.recognise(query.device, [...points, ...imported]));
+        for (const reading of readings) {
+          const first = { sinceMs: world.scheduler.nowMs, tiers: new Set<Tier>(), countInHour: 0 };
+          const sighting = getOrCreate(shown, reading, () => first);
+          sighting.tiers.add(tier);
+          sighting.countInHour = Math.max(
+            sighting.countInHour,
+            ledger.countInHour(reading, readings),
+          );
+        }
       }
     }
   };
@@ -72,45 +84,60 @@ async function judgeRest(office: PlayedOffice): Promise<string[]> {
 /** Returns the faults of an office in which everything has been repaired. */
 export async function judge(office: PlayedOffice): Promise<string[]> {
   // Reading finds damage, which then takes a moment to repair.
-  for (const member of office.members) await readCharts(office, member);
+  for (const member of office.members) await readCharts(office, member, TIERS);
+  for (const member of office.members) await readCharts(office, member, COARSEST_FIRST);
   await office.pass(100 * SECOND_MS);
 
   const faults = [...(await judgeReports(office)), ...(await judgeExclusions(office))];
-  const deleted = await listDeletedReadings(office);
+  for (const member of office.members) faults.push(...(await judgeCharts(office, member)));
+  return [...faults, ...(await judgeRest(office))];
+}
+
+async function judgeCharts(office: PlayedOffice, member: Member): Promise<string[]> {
+  const faults: string[] = [];
+  const report = (readings: readonly Reading[], fault: string) => {
+    if (readings.length > 0) faults.push(`${member.pi.host.name} ${fault}: ${describe(readings)}`);
+  };
+
+  const { shown, incomplete } = await readCharts(office, member, COARSEST_FIRST);
+  report([...shown].filter(isIn(await listDeletedReadings(office))), "shows deleted readings");
+  if (!hasSpace(member)) return faults;
+
   const owed = listOwed(office);
-  // If all Pis have lost some of a day's minutes, a detailed chart only shows the rest of them.
-  const owedInDetail = owed.filter((reading) =>
-    office.members.some(({ shown }) => shown.get(reading)?.inDetail),
+  const sightingsOf = (reading: Reading) =>
+    office.members.flatMap((other) => other.shown.get(reading) ?? []);
+  report(owed.filter(isIn(incomplete)), "calls readings incomplete");
+
+  // Once the minutes of either are gone, only the fuller of two different parts of an hour survives.
+  const detailed = (await readCharts(office, member, ["raw", "minute"])).shown;
+  const onlyInHours = new Set([...shown].filter(isNotIn(detailed)));
+  const hasLostToFullerPart = (reading: Reading) =>
+    office.ledger.countInHour(reading, onlyInHours) > 0 &&
+    sightingsOf(reading).every(
+      ({ countInHour }) => countInHour <= office.ledger.countInHour(reading, shown),
+    );
+  const lacking = owed.filter(isNotIn(shown));
+  report(
+    lacking.filter((reading) => !hasLostToFullerPart(reading)),
+    "lacks readings",
   );
 
-  for (const member of office.members) {
-    const { name } = member.pi.host;
-    const { coarsest, finest, incomplete } = await readCharts(office, member);
-    const report = (readings: readonly Reading[], fault: string) => {
-      if (readings.length > 0) faults.push(`${name} ${fault}: ${describe(readings)}`);
-    };
-
-    report([...coarsest].filter(isIn(deleted)), "shows deleted readings");
-    if (!hasSpace(member)) continue;
-
-    report(owed.filter(isNotIn(coarsest)), "lacks readings");
-    report(owedInDetail.filter(isIn(coarsest)).filter(isNotIn(finest)), "hides readings in detail");
-    report(owed.filter(isIn(incomplete)), "calls readings incomplete");
+  // If all Pis have lost a part of a finer tier, a chart from that tier only shows the rest.
+  for (const tiers of FINER_FIRST) {
+    const inTier = (await readCharts(office, member, tiers)).shown;
+    const wasInTier = (reading: Reading) =>
+      sightingsOf(reading).some((seen) => seen.tiers.has(tiers[0]));
+    const hidden = owed.filter(isIn(shown)).filter(wasInTier).filter(isNotIn(inTier));
+    report(hidden, `hides readings in the tier "${tiers[0]}"`);
   }
-  return [...faults, ...(await judgeRest(office))];
+  return faults;
 }
 
 function listOwed(office: PlayedOffice): Reading[] {
   const shown = new Set(office.members.flatMap((member) => [...member.shown.keys()]));
   const deleted = new Set([...office.deletedImports].flatMap((id) => office.imports.get(id) ?? []));
-  return (
-    [...shown]
-      .filter(isNotIn(deleted))
-      // A clock that was ahead leaves an hour in the future, which isn't exchanged until it has ended.
-      .filter(({ atMs }) => atMs <= office.nowMs())
-      // Of two different parts of an hourly average, only the fuller one survives.
-      .filter(isNotIn(office.revisited))
-  );
+  // A clock that was ahead leaves an hour in the future, which isn't exchanged until it has ended.
+  return [...shown].filter(isNotIn(deleted)).filter(({ atMs }) => atMs <= office.nowMs());
 }
 
 /** A Pi whose card was full has deleted readings, and must not fetch them again. */
@@ -118,26 +145,20 @@ const hasSpace = ({ wasFull }: Member) => !wasFull;
 const isIn = (readings: ReadonlySet<Reading>) => (reading: Reading) => readings.has(reading);
 const isNotIn = (readings: ReadonlySet<Reading>) => (reading: Reading) => !readings.has(reading);
 
-/**
- * Reads each chart twice: from the coarsest tier that a Pi has, and from the finest. `incomplete`
- * has the readings of the charts that aren't called complete.
- */
-async function readCharts(office: PlayedOffice, { pi }: Member) {
+/** Returns the readings that a Pi shows from these tiers, and those of its incomplete charts. */
+async function readCharts(office: PlayedOffice, { pi }: Member, tiers: readonly Tier[]) {
   const { ledger } = office;
-  const coarsest = new Set<Reading>();
-  const finest = new Set<Reading>();
+  const shown = new Set<Reading>();
   const incomplete = new Set<Reading>();
 
   for (const query of ledger.listCharts()) {
-    for (const [shown, tiers] of [[coarsest], [finest, TIERS]] as const) {
-      const chart = await office.wait(pi.use(historyFeature).chart({ ...query, tiers }));
-      for (const reading of ledger.recognise(query.device, chart.points)) {
-        shown.add(reading);
-        if (!chart.complete) incomplete.add(reading);
-      }
+    const chart = await office.wait(pi.use(historyFeature).chart({ ...query, tiers }));
+    for (const reading of ledger.recognise(query.device, chart.points)) {
+      shown.add(reading);
+      if (!chart.complete) incomplete.add(reading);
     }
   }
-  return { coarsest, finest, incomplete };
+  return { shown, incomplete };
 }
 
 /** Checks that all Pis give the same report, although they have saved its days at different times. */
@@ -169,7 +190,7 @@ async function judgeExclusions(office: PlayedOffice): Promise<string[]> {
     );
   const faults: string[] = [];
   for (const member of office.members) {
-    const shown = [...(await readCharts(office, member)).coarsest].filter(isExcluded);
+    const shown = [...(await readCharts(office, member, COARSEST_FIRST)).shown].filter(isExcluded);
     if (shown.length > 0) faults.push(`${member.pi.host.name} shows excluded ${describe(shown)}`);
   }
 
