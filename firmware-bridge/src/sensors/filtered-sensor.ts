@@ -10,6 +10,7 @@ import { explainUnknownKind } from "#base/readings/find-kind";
 import type { Kind } from "#base/readings/kind";
 import type { Passage } from "#base/readings/passage";
 import type { Reading } from "#base/readings/reading";
+import { hasOutlivedCache } from "#base/readings/validity";
 import { HOUR_MS, type Millis, SECOND_MS } from "#base/time/time";
 import {
   Channel,
@@ -80,7 +81,11 @@ export class FilteredSensor implements Sensor, ChannelDevice {
     // A device that only sends this Pi other values may no longer have this channel.
     if (!channel.accepted && [...this.channels.values()].some(({ accepted }) => accepted))
       return false;
-    return channel.nowMs() - channel.confirmedMs <= channel.limits.validMs;
+
+    const { kind, limits, confirmedMs, accepted } = channel;
+    const nowMs = channel.nowMs();
+    if (accepted && hasOutlivedCache(kind, nowMs - accepted.measuredMs, limits)) return false;
+    return nowMs - confirmedMs <= limits.validMs;
   }
 
   pausesOf(name: ChannelName): Reading["pauses"] {

@@ -78,7 +78,8 @@ export const lineSettings = {
 /** Replaces `update_interval` for sensors that decide when to send, which have no default. */
 export const sendInterval = v.exactOptional(
   v.pipe(
-    durationText("100ms", "1d"),
+    // A script may rest for a long weekend.
+    durationText("100ms", "7d"),
     v.description(
       "How often readings are expected to arrive. By default, this is the sensor's longest " +
         "pause of today and yesterday.",

@@ -9,6 +9,7 @@
 import { type Fault, fault } from "#base/problems/fault";
 import { isAlarmKind, isSlowKind } from "#base/readings/kind";
 import type { Reading } from "#base/readings/reading";
+import { LATE_MS } from "#base/readings/validity";
 import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { Measurement } from "../sensors/polled-sensor.ts";
 import {
@@ -126,7 +127,7 @@ export class WirelessSensor implements Sensor {
 
   status(): SensorStatus {
     const isAlive = this.failure === undefined && !this.isSilent();
-    const { silenceMs } = this.driver;
+    const silenceMs = this.silenceMs();
     const signal = isAlive ? this.signal : undefined;
     const isFrequent = this.isFrequent();
     return {
@@ -140,8 +141,7 @@ export class WirelessSensor implements Sensor {
   }
 
   timing(): Timing {
-    const { timing: type = "unknown", silenceMs } = this.driver;
-    return { type, silenceMs };
+    return { type: this.driver.timing ?? "unknown", silenceMs: this.silenceMs() };
   }
 
   lastOutageMs(): Millis {
@@ -167,7 +167,7 @@ export class WirelessSensor implements Sensor {
     if (undecided) return fault("sensor-channel-unchosen", { names: undecided.names.join(", ") });
 
     if (this.isSilent()) {
-      const silent = fault("sensor-silent", { silent_s: driver.silenceMs / SECOND_MS });
+      const silent = fault("sensor-silent", { silent_s: this.silenceMs() / SECOND_MS });
       return driver.explainSilence?.() ?? silent;
     }
     return nowMs - this.lastThrottledMs < HOUR_MS ? fault("sensor-flooding") : undefined;
@@ -265,7 +265,14 @@ export class WirelessSensor implements Sensor {
   }
 
   private isSilent(): boolean {
-    return this.nowMs() - this.heardMs > this.driver.silenceMs;
+    return this.nowMs() - this.heardMs > this.silenceMs();
+  }
+
+  /** How long the device may go without a message. It always gets its configured interval. */
+  private silenceMs(): Millis {
+    const { updateIntervalMs } = this.config;
+    const { silenceMs } = this.driver;
+    return updateIntervalMs < silenceMs ? silenceMs : updateIntervalMs + LATE_MS;
   }
 
   private nowMs(): Millis {

@@ -2,8 +2,9 @@
 // no heater follows an old temperature. An overdue sensor raises an alert.
 //
 // A measurement is stale after two intervals plus two minutes, and after three hours at the latest.
-// Its sensor is overdue after the same time, without the limit of three hours. The interval is
-// either configured, or it is the sensor's longest recent pause (see `pauses.ts`).
+// Its sensor is overdue at the same moment. The interval is the sensor's longest recent pause (see
+// `pauses.ts`), so learning can only shorten the limit, and one failure can't hide the next. Only a
+// configured interval can make a limit longer than three hours.
 //
 // States are stored as numbers. Motion and leaks are 1 while detected, and a contact is 0 while its
 // door or window is open.
@@ -39,8 +40,6 @@ const TRANSIT_MS = 15 * SECOND_MS;
 const FOLLOWED_MS_MAX = 3 * HOUR_MS;
 /** How long a door can go unused, so that its sensor has nothing to report. */
 const LONG_WEEKEND_MS = 5 * DAY_MS;
-/** A sender that pauses for this long probably only runs during working hours. */
-const NIGHT_MS = 7 * HOUR_MS;
 /** The shortest limit for a state, because the Pis only repeat a state with each heartbeat. */
 const STATE_MS_MIN = 2 * HEARTBEAT_MS;
 
@@ -82,10 +81,15 @@ export function limitsOfPauses(value: Value, pauses: Pauses): Limits | undefined
   if (intervalMs === undefined) return undefined;
 
   const limits = limitsOfInterval(value, intervalMs);
-  if (intervalMs < NIGHT_MS) return limits;
+  return isState(value.kind) ? limits : { validMs: limits.validMs, overdueMs: limits.validMs };
+}
 
-  // A sender that rests at night probably rests at weekends too.
-  return { validMs: limits.validMs, overdueMs: Math.max(limits.overdueMs, LONG_WEEKEND_MS) };
+/**
+ * Whether a temperature is too old to use, although its device still repeats it from a cache along
+ * with other values. That shows that the device is alive, but a heater needs a measurement.
+ */
+export function hasOutlivedCache(kind: Kind, ageMs: Millis, { validMs }: Limits): boolean {
+  return kind === "temperature" && ageMs > Math.max(validMs, FOLLOWED_MS_MAX);
 }
 
 /** Returns the shorter limits for a configured interval on a connection that loses no readings. */

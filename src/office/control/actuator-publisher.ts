@@ -109,8 +109,6 @@ export interface Checked extends Verdict {
    * warming its room.
    */
   readonly limit: LimitMemory;
-  /** How long the device has run without a new temperature. See `BlindRun`. */
-  readonly blindRunMs: Millis;
 }
 
 /** Writes the row, the switch events and the history samples of one actuator. */
@@ -273,7 +271,6 @@ export class ActuatorPublisher {
       stays: wouldStayUnsafe ? 1 : undefined,
       heard,
       ...limit,
-      blindRunMs: Math.min(Math.ceil(checked.blindRunMs), OVERRIDE_MS_MAX) || undefined,
       claim: claim || undefined,
       mayRun: mayRun ? 1 : undefined,
       valve,

@@ -45,7 +45,6 @@ import {
   REFRESH_MS,
   restoreMemory,
 } from "./actuator-publisher.ts";
-import { BlindRun } from "./blind-run.ts";
 import { conditionOf } from "./decide.ts";
 import { EffectWatch, RunLimit } from "./effect-watch.ts";
 import { type ActuatorPolicy, type MeasuredFacts, measuredFacts } from "./inputs.ts";
@@ -92,7 +91,6 @@ interface OpenActuator {
   /** Restricts a heater that has run for its maximum time without warming a very cold room. */
   readonly limit: RunLimit;
   /** Pauses a device that has run for too long without a new temperature. */
-  readonly blindRun: BlindRun;
   readonly takeover: Takeover;
   /** The inputs and the decision of the last check. */
   checked?: Checked;
@@ -315,7 +313,6 @@ export class ServedActuators implements Service {
 
     const effect = new EffectWatch();
     const limit = new RunLimit(former?.value);
-    const blindRun = new BlindRun(replica, former, this.nowMs());
     // `heard` identifies the last request that was already handled.
     const heard = former?.value.heard;
     const request = new LastRequest(context, this.requests, control, device, heard, () => {
@@ -332,7 +329,6 @@ export class ServedActuators implements Service {
       request,
       effect,
       limit,
-      blindRun,
       takeover,
     };
     this.check(actuator);
@@ -407,8 +403,7 @@ export class ServedActuators implements Service {
 
     // Collect the facts. A clone gets no readings, and the time 0, which means an unset clock.
     const needsRooms = !isClone && (safetyLimits.kind !== undefined || rules.length > 0);
-    const views = needsRooms ? use(roomsFeature).only([room, ...roomsOf(replica, device)]) : [];
-    const rooms = actuator.blindRun.apply(views, control, this.nowMs());
+    const rooms = needsRooms ? use(roomsFeature).only([room, ...roomsOf(replica, device)]) : [];
     const isSimulated = this.devices.isSimulated(actuator.device);
     const thermostats = use(thermostatsFeature);
     const time = () => ruleTime(thermostats.weekOf(room), isClone ? 0 : thermostats.nowMs());
@@ -454,7 +449,6 @@ export class ServedActuators implements Service {
       room,
       heard,
       limit,
-      blindRunMs: actuator.blindRun.ranMs,
     });
 
     // If this Pi took the device over but can't reach it, record that, so that the next Pi tries.

@@ -30,13 +30,12 @@ function simulateSender(
 
 const times = (count: number, pauseMs: Millis) => Array.from({ length: count }, () => pauseMs);
 
-test("a measurement is valid for twice its longest pause plus 2 minutes, and 3 hours at most", () => {
+test("a measurement is stale and overdue after twice its longest pause plus 2 minutes, or 3 hours", () => {
   const pauseMs = fc.integer({ min: 10, max: 7_200 }).map((seconds) => seconds * SECOND_MS);
   fc.assert(
     fc.property(fc.array(pauseMs, { minLength: 9, maxLength: 20 }), (pausesMs) => {
-      const overdueMs = 2 * Math.max(...pausesMs) + 2 * MINUTE_MS;
-      const validMs = Math.min(overdueMs, 3 * HOUR_MS);
-      assert.deepEqual(simulateSender(pausesMs).limits, { validMs, overdueMs });
+      const validMs = Math.min(2 * Math.max(...pausesMs) + 2 * MINUTE_MS, 3 * HOUR_MS);
+      assert.deepEqual(simulateSender(pausesMs).limits, { validMs, overdueMs: validMs });
     }),
   );
 });
@@ -54,12 +53,10 @@ test("a long pause counts for today and tomorrow, and is then forgotten", () => 
   assert.equal(validAfter(48), 12 * MINUTE_MS);
 });
 
-test("a script that rests at night and at weekends is only reported the first time", () => {
-  const day = (nightMs: Millis) => [...times(120, 5 * MINUTE_MS), nightMs];
-  const week = [...times(4, 14 * HOUR_MS), 62 * HOUR_MS].flatMap(day);
-  const { alarms, limits } = simulateSender([...week, ...week.slice(0, -1)]);
-  assert.deepEqual(alarms, [14 * HOUR_MS]);
-  assert.deepEqual(limits, { validMs: 3 * HOUR_MS, overdueMs: 5 * DAY_MS });
+test("a long failure doesn't hide the next one for more than 3 hours", () => {
+  const working = times(20, MINUTE_MS);
+  const { alarms } = simulateSender([...working, 8 * HOUR_MS, ...working, 3 * HOUR_MS + SECOND_MS]);
+  assert.deepEqual(alarms, [8 * HOUR_MS, 3 * HOUR_MS + SECOND_MS]);
 });
 
 test("a state only has an interval if it is repeated while nothing happens", () => {

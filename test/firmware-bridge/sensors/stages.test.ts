@@ -21,7 +21,7 @@ import {
   holdWirelessSpikes,
 } from "#firmware-bridge/sensors/stages/sender-spikes";
 import { holdChipSpikes } from "#firmware-bridge/sensors/stages/spikes";
-import { refuseDayOld, refuseStuck } from "#firmware-bridge/sensors/stages/stuck";
+import { refuseStuck } from "#firmware-bridge/sensors/stages/stuck";
 import { expireWirelessValue } from "#firmware-bridge/sensors/stages/wireless-freshness";
 import { ManualClock, ManualTimers } from "../../support/manual-time.ts";
 
@@ -158,15 +158,23 @@ test("a script's jump only waits for a second reading if it could start a device
   assert.deepEqual(outputs, [[28], [12]]);
 });
 
-test("a wireless thermometer fails at once if it says so, or repeats a day-old temperature", () => {
-  for (const bad of [{ value: Number.NaN }, { ageMs: DAY_MS + MINUTE_MS }]) {
-    const stages = [refuseReportedFailure, refuseDayOld, expireWirelessValue];
-    const { sensor, send } = startStages(stages);
-    send(21);
-    send(21, MINUTE_MS, bad);
-    assert.equal(sensor.health().state, "failing");
-    assert.equal(sensor.holds(AIR), false);
-  }
+test("a wireless thermometer fails at once if it says so", () => {
+  const { sensor, send } = startStages([refuseReportedFailure, expireWirelessValue]);
+  send(21);
+  send(Number.NaN, MINUTE_MS);
+  assert.equal(sensor.health().state, "failing");
+  assert.equal(sensor.holds(AIR), false);
+});
+
+test("a temperature from a cache is held until it is three hours old, and is then refused", () => {
+  const { sensor, send, values, timers } = startStages([expireWirelessValue]);
+  send(21, 0, { ageMs: 3 * HOUR_MS - MINUTE_MS });
+  assert.equal(sensor.holds(AIR), true);
+  timers.advance(2 * MINUTE_MS);
+  assert.equal(sensor.holds(AIR), false);
+
+  send(21, 0, { ageMs: 3 * HOUR_MS + MINUTE_MS });
+  assert.deepEqual(values, [21]);
 });
 
 test("a temperature counts as stuck after a day without change, but a contact never does", () => {

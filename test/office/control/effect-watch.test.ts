@@ -1,18 +1,12 @@
-// Tests the two guards against a device that runs in vain: one for a device that has no effect, and
-// one for a device whose thermometer has gone quiet (see also `blind-run.slow.test.ts`).
+// Tests the guard against a device that runs without any effect on its room.
 
 import assert from "node:assert/strict";
 import test from "node:test";
 import type { Switched } from "#base/readings/actuator";
 import { HOUR_MS, MINUTE_MS } from "#base/time/time";
-import { BlindRun } from "#office/control/blind-run";
 import { decide } from "#office/control/decide";
 import { EffectWatch, type RoomNeed, RunLimit } from "#office/control/effect-watch";
 import type { ActuatorPolicy } from "#office/control/inputs";
-import type { ActuatorControl } from "#office/control/machine/control";
-import type { ActuatorRow } from "#office/devices/actuators/tables";
-import type { RoomView } from "#office/rooms/views";
-import { newReplica } from "../../mesh/replica-bench.ts";
 import { HEATER, roomAt, THERMOSTAT } from "./control-cases.ts";
 
 /** Runs a device for 8 hours with a setpoint of 21 °C, and returns the minutes with a fault. */
@@ -168,65 +162,4 @@ test("a run counts if the plug's timer has just ended it, but not if that was lo
 
   assert.equal(isLimitedBy({ state: "off", mayRun: false }), true);
   assert.equal(isLimitedBy({ state: "on", mayRun: false }), false);
-});
-
-const replica = newReplica();
-const ON = { state: "on" };
-const OFF = { state: "off" };
-
-/**
- * Checks a device at this minute, and returns whether each room's temperature is stale for it. The
- * temperatures were measured at the minutes in `measuredAt`.
- */
-function checkAt(run: BlindRun, minute: number, control: object, measuredAt = [0]) {
-  const rooms = measuredAt.map((measured) => {
-    const ageMs = (minute - measured) * MINUTE_MS;
-    return { readings: [{ kind: "temperature", sensorKey: "air", ageMs, stale: false }] };
-  }) as unknown as RoomView[];
-  const seen = run.apply(rooms, control as ActuatorControl, minute * MINUTE_MS);
-  return seen.map(({ readings }) => readings[0]?.stale);
-}
-
-test("a device runs for 90 minutes in total on one temperature, until a new one arrives", () => {
-  const run = new BlindRun(replica, undefined, 0);
-  checkAt(run, 60, ON);
-  checkAt(run, 100, OFF);
-  assert.deepEqual(checkAt(run, 129, ON), [false]);
-  assert.deepEqual(checkAt(run, 130, ON), [true]);
-  assert.deepEqual(checkAt(run, 140, OFF), [true]);
-
-  assert.deepEqual(checkAt(run, 141, OFF, [141]), [false]);
-  assert.deepEqual(checkAt(run, 240, OFF, [141]), [false]);
-  assert.deepEqual(checkAt(run, 241, ON, [141]), [false]);
-});
-
-test("the time in which a valve reports that it is open counts, whatever it was told", () => {
-  const run = new BlindRun(replica, undefined, 0);
-  assert.deepEqual(checkAt(run, 90, { ...OFF, status: ON }), [true]);
-});
-
-test("one room's new temperature doesn't give a shared device more time for another room", () => {
-  const run = new BlindRun(replica, undefined, 0);
-  assert.deepEqual(checkAt(run, 90, ON, [0, 85]), [true, false]);
-});
-
-test("a Pi that restarts or takes over continues from the stored time", () => {
-  // The device had run for an hour when its row was stored, and the Pi starts 10 minutes later.
-  const staleAt = new Map<Switched, number>([
-    ["on", 90],
-    ["off", 100],
-  ]);
-  for (const [state, minute] of staleAt) {
-    const value = {
-      state,
-      decision: { state },
-      isConfirmed: 1,
-      mayRun: 1,
-      blindRunMs: 60 * MINUTE_MS,
-    };
-    const former = { value, heardMs: 60 * MINUTE_MS } as ActuatorRow;
-    const run = new BlindRun(replica, former, 70 * MINUTE_MS);
-    assert.deepEqual(checkAt(run, minute - 1, ON, [-60]), [false], state);
-    assert.deepEqual(checkAt(run, minute, ON, [-60]), [true], state);
-  }
 });

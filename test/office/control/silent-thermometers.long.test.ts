@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import type { Problem } from "#base/problems/problem";
-import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { labWithThermometer, ZIGBEE } from "./thermometer-office.ts";
 
 test("a sensor that sends a burst and then only reports hourly never pauses a heater", async (context) => {
@@ -28,29 +28,4 @@ test("a sensor that sends a burst and then only reports hourly never pauses a he
     assert.ok(!problems.some(({ subject }) => subject.id === "air"));
   }
   assert.deepEqual([heater().state, heater().changes.length], ["on", 1]);
-});
-
-test("a Zigbee temperature is used for a day if the device only updates its other values", async (context) => {
-  const { office, lab, zigbee, heater } = await labWithThermometer(context, ZIGBEE);
-  const isFollowed = async () => {
-    const path = "GET /v1/thermostats/lab";
-    return (await lab.call<{ temperature: number | null }>(path)).temperature !== null;
-  };
-
-  // Use frost, which calls for heating at any hour. A target would end at midnight.
-  zigbee.report({ temperature: 6, battery: 100 });
-  for (let hour = 1; hour <= 24; hour++) {
-    assert.ok(hour === 1 || (await isFollowed()), `hour ${hour}`);
-    await office.run(HOUR_MS + SECOND_MS);
-    zigbee.report({ battery: 100 - hour });
-  }
-
-  await office.run(10 * MINUTE_MS);
-  assert.deepEqual([await isFollowed(), heater().state], [false, "off"]);
-  const problems = await lab.call<Problem[]>("GET /v1/alerts");
-  assert.equal(problems.find(({ subject }) => subject.id === "air")?.type, "sensor-stuck");
-
-  zigbee.report({ temperature: 6.1 });
-  await office.run(20 * SECOND_MS);
-  assert.ok(await isFollowed());
 });

@@ -4,7 +4,7 @@
 
 import assert from "node:assert/strict";
 import test from "node:test";
-import { MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { SENSOR_PLATFORMS } from "#firmware-bridge/sensors/drivers/catalogue";
 import { airGradient } from "#firmware-bridge/wifi/airgradient";
 import { addressOf, thermometer } from "../../support/fakes/radio.ts";
@@ -43,10 +43,10 @@ test("restarting a Pi doesn't reset a Bluetooth temperature's age or extend its 
   await lab.assertFollowedFor(15 * MINUTE_MS, lastMs);
 });
 
-test("a heater follows a Bluetooth sensor that only sends changes for 90 minutes", async (context) => {
+test("a heater follows a Bluetooth sensor that only sends changes for three hours", async (context) => {
   const { send, assertFollowedFor } = await labWithThermometer(context, { mac, sends: "changes" });
   send(thermometer(mac, 17), [-60]);
-  await assertFollowedFor(90 * MINUTE_MS);
+  await assertFollowedFor(3 * HOUR_MS);
 });
 
 test("a regular thermometer that stops is not kept alive by the Pis that take it over", async (context) => {
@@ -84,6 +84,29 @@ test("a cached Zigbee temperature keeps its age when it is sent along with anoth
   }
   await office.run(2 * MINUTE_MS);
   await assertMeasuredAt(measuredMs);
+});
+
+test("a heater follows a cached Zigbee temperature for three hours, and then someone is told", async (context) => {
+  const { office, lab, zigbee, nowMs, heater, assertFollowedFor } = await labWithThermometer(
+    context,
+    ZIGBEE,
+  );
+  const measuredMs = nowMs();
+  zigbee.report({ temperature: 17, battery: 90 });
+  for (const battery of [89, 88]) {
+    await office.run(80 * MINUTE_MS);
+    zigbee.report({ battery });
+  }
+  await assertFollowedFor(3 * HOUR_MS, measuredMs);
+
+  zigbee.report({ battery: 87 });
+  await office.run(5 * MINUTE_MS);
+  const alerts = await lab.call<{ type: string }[]>("GET /v1/alerts?room=lab");
+  assert.deepEqual([heater().state, alerts.map(({ type }) => type)], ["off", ["reading-stale"]]);
+
+  zigbee.report({ temperature: 17.1 });
+  await office.run(20 * SECOND_MS);
+  assert.equal(heater().state, "on");
 });
 
 test("a retained Zigbee temperature doesn't start a heater, even when the cache repeats it", async (context) => {

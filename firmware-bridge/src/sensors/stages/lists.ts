@@ -10,7 +10,7 @@ import { refuseImpossible, refuseReportedFailure } from "./plausibility.ts";
 import { expireScriptValue } from "./script-freshness.ts";
 import { holdScriptSpikes, holdWirelessSpikes } from "./sender-spikes.ts";
 import { holdChipSpikes } from "./spikes.ts";
-import { refuseDayOld, refuseStuck } from "./stuck.ts";
+import { refuseStuck } from "./stuck.ts";
 import { expireWirelessValue } from "./wireless-freshness.ts";
 
 /** For a chip that the Pi reads, such as a BME280. */
@@ -47,7 +47,6 @@ export const WIRELESS_STAGES: readonly CreateStage[] = [
   refuseReportedFailure,
   refuseImpossible,
   holdWirelessSpikes,
-  refuseDayOld,
   expireWirelessValue,
   applyFilters,
   calibrate,

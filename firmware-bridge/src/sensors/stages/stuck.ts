@@ -31,16 +31,6 @@ export const refuseStuck: CreateStage = (channel, next) => {
   };
 };
 
-/** A device that keeps repeating a day-old temperature from its cache may have a dead thermometer. */
-export const refuseDayOld: CreateStage = (channel, next) => ({
-  take(reading) {
-    if (reading.kind !== "temperature" || (reading.ageMs ?? 0) <= STUCK_MS) return next(reading);
-
-    channel.fail(stuckFault(reading));
-    return undefined;
-  },
-});
-
 function stuckFault({ kind, value }: Reading): Fault {
   return fault("sensor-stuck", { kind, value, stuck_s: STUCK_MS / SECOND_MS });
 }

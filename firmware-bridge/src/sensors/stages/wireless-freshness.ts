@@ -5,6 +5,7 @@ import { FIRST_READING } from "#base/readings/pauses";
 import type { Reading } from "#base/readings/reading";
 import {
   FIRST_LIMITS,
+  hasOutlivedCache,
   isState,
   LATE_MS,
   type Limits,
@@ -33,6 +34,11 @@ export const expireWirelessValue: CreateStage = (channel, next) => {
 
   return {
     take(reading) {
+      if (hasOutlivedCache(channel.kind, reading.ageMs ?? 0, channel.limits)) {
+        channel.markStale();
+        return undefined;
+      }
+
       channel.pauses = countPause(channel, reading, before);
       channel.accept(reading);
       watch(reading);

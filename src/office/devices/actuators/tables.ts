@@ -162,8 +162,7 @@ const actuatorFields = {
    * This is the temperature at which the limit is lifted, in 0.01 K.
    */
   limitedUntil: optional(uint(31)),
-  /** How long the device has run since its room's temperature was measured. See `BlindRun`. */
-  blindRunMs: optional(uint(32, OVERRIDE_MS_MAX)),
+  // Don't reuse the field number 32: version 0.8.0 reads it as the time that a device has run.
   /** For a valve, whether it reports that it is heating, and its confirmed setpoint in 0.01 °C. */
   valve: optional(
     nested(

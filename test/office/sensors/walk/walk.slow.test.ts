@@ -177,6 +177,19 @@ walk("a sensor that fades and dies stops its heater within five minutes", [], as
   await expectDeathNoticed(lab);
 });
 
+walk("a long failure doesn't hide the next one for more than three hours", [], async (lab) => {
+  await lab.repeat(17, 19);
+  lab.device.fallSilent?.();
+  await lab.office.run(7.1 * HOUR_MS);
+  await lab.repeat(17, 6);
+  await lab.expect({ temperature: 17, sensor: "ok" }, "between the failures");
+
+  lab.device.fallSilent?.();
+  await lab.office.run(3 * HOUR_MS + 3 * MINUTE_MS);
+  await lab.expect({ temperature: "stale", sensor: "failing", heater: "off" });
+  assert.equal((await lab.look()).alerts.length, 1);
+});
+
 walk("a leak is still reported after a restart", [], async (lab) => {
   await lab.device.send({ temperature: 22.4, leak: true });
   await lab.office.run(MINUTE_MS);
