@@ -12,12 +12,13 @@
 
 import type { NodeId } from "#base/id";
 import { oncePer } from "#base/once-per";
+import { isOfType } from "#base/problems/fault";
 import { type Millis, SECOND_MS } from "#base/time/time";
-import type { OriginState } from "#mesh/protocol/replica/origin-state";
+import type { HeldEntry, OriginState } from "#mesh/protocol/replica/origin-state";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { ofTables } from "#mesh/tables/cached";
 import { ONLY } from "#mesh/tables/keys";
-import { connectionsTable } from "./tables.ts";
+import { connectionsTable, faultsTable } from "./tables.ts";
 
 type NodeState = "online" | "offline" | "stopped";
 
@@ -88,6 +89,44 @@ export function unprovenNodes(replica: Replica, self: NodeId, nowMs: Millis): re
     .map(({ id }) => id)
     .filter((id) => !wasReachedSince(replica, self, nowMs, { id, sinceMs }));
 }
+
+/**
+ * Returns the time until which a Pi's entries may arrive late, having waited on the way or on an SD
+ * card. That is so until shortly after the contact began. It is -Infinity if that Pi's clock or ours
+ * is wrong, because the timestamp of a late entry would then tell us nothing.
+ */
+export function backlogUntilMs(replica: Replica, self: NodeId, nowMs: Millis, id: NodeId): Millis {
+  const wrongClocks = pisWithWrongClock(replica);
+  if (wrongClocks.includes(id) || wrongClocks.includes(self)) return -Infinity;
+
+  reachedNodes(replica, self, nowMs);
+  return (memoryOf(replica).sinceMs.get(id) ?? Infinity) + SILENT_MS;
+}
+
+/**
+ * Returns when something in an entry happened. We normally go by the entry's arrival (`seenMs`),
+ * which needs no clock. A late entry would look new that way, so it is dated by its timestamp, which
+ * the caller has converted to the monotonic `stampedMs`. The result never decides what is stale.
+ */
+export function dateEvent(
+  { heardMs }: HeldEntry,
+  times: { readonly seenMs: Millis; readonly stampedMs: Millis; readonly backlogUntilMs: Millis },
+): Millis {
+  // A small difference is more likely to come from the clocks than from a wait.
+  const hasWaited = heardMs <= times.backlogUntilMs && times.stampedMs < times.seenMs - SILENT_MS;
+  return hasWaited ? times.stampedMs : times.seenMs;
+}
+
+const CLOCK_FAULTS = ["clock-unset", "clock-wrong", "clocks-differ"] as const;
+
+const pisWithWrongClock = ofTables([faultsTable], (replica): readonly NodeId[] =>
+  faultsTable
+    .rows(replica)
+    .filter(({ value }) =>
+      value.faults.some((fault) => CLOCK_FAULTS.some((type) => isOfType(fault, type))),
+    )
+    .map(({ origin }) => origin),
+);
 
 /** Returns the state of each Pi that isn't reached. Some may still count as online. */
 export function unreachedNodes(
@@ -194,6 +233,8 @@ interface ContactMemory {
   /** The connections from which `reached` was computed. */
   connections?: unknown;
   reached: ReadonlySet<NodeId>;
+  /** Since when each of these Pis has been reached, on the monotonic clock. */
+  sinceMs: ReadonlyMap<NodeId, Millis>;
   /** When each lost Pi was last reached, on the monotonic clock. */
   readonly reachedMs: WeakMap<OriginState, Millis>;
   /** The times from `assumeContact`. */
@@ -204,6 +245,7 @@ interface ContactMemory {
 const memoryOf = oncePer(
   (_: Replica): ContactMemory => ({
     reached: new Set(),
+    sinceMs: new Map(),
     reachedMs: new WeakMap(),
     assumedMs: new WeakMap(),
   }),
@@ -238,6 +280,7 @@ function reachedNodes(replica: Replica, self: NodeId, nowMs: Millis): ReadonlySe
 
   memory.connections = connections;
   memory.reached = reached;
+  memory.sinceMs = new Map([...reached].map((id) => [id, memory.sinceMs.get(id) ?? nowMs]));
   return reached;
 }
 

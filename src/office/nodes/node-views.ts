@@ -17,7 +17,14 @@ import type { OriginState } from "#mesh/protocol/replica/origin-state";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { ofTables } from "#mesh/tables/cached";
 import { ONLY } from "#mesh/tables/keys";
-import { absentNodes, type Contact, contactWith, silentNodes, unprovenNodes } from "./contact.ts";
+import {
+  absentNodes,
+  backlogUntilMs,
+  type Contact,
+  contactWith,
+  silentNodes,
+  unprovenNodes,
+} from "./contact.ts";
 import { distinctName } from "./shared/distinct-name.ts";
 import { connectionsTable, nodeTable, removedPiTable } from "./tables.ts";
 
@@ -55,6 +62,8 @@ export interface NamedNode {
   readonly isUnproven: boolean;
   /** Whether the node is considered gone, so that other Pis take over its network devices. */
   readonly isAbsent: boolean;
+  /** The node's entries may have waited on the way if they arrived before this monotonic time. */
+  readonly backlogUntilMs: Millis;
 }
 
 const namedNodesCache = new WeakMap<
@@ -72,6 +81,8 @@ export function namedNodes(
   const silent = new Set(silentNodes(replica, self, nowMs));
   const absent = new Set(absentNodes(replica, self, nowMs));
   const unproven = new Set(unprovenNodes(replica, self, nowMs));
+  const origins = [...replica.origins()];
+  const backlogs = origins.map(({ origin }) => backlogUntilMs(replica, self, nowMs, origin));
 
   // The cached result is valid while this list of its inputs stays the same, item by item. The
   // order matters: if two sets were adjacent, an ID could move from the end of one to the start of
@@ -82,16 +93,20 @@ export function namedNodes(
     ...absent,
     publishedNames(replica),
     ...unproven,
-    ...replica.origins(),
+    ...origins,
+    ...backlogs,
   ];
   const cached = namedNodesCache.get(replica);
   if (cached && isSameList(basis, cached.basis)) return cached.nodes;
 
   const names = nodeNames(replica, silent, arrivals);
-  const nodes = [...replica.origins()].map((node) => {
-    const name = names.get(node.origin) ?? "";
-    return { node, name, isUnproven: unproven.has(node.origin), isAbsent: absent.has(node.origin) };
-  });
+  const nodes = origins.map((node, index) => ({
+    node,
+    name: names.get(node.origin) ?? "",
+    isUnproven: unproven.has(node.origin),
+    isAbsent: absent.has(node.origin),
+    backlogUntilMs: backlogs[index] as Millis,
+  }));
   namedNodesCache.set(replica, { basis, nodes });
   return nodes;
 }

@@ -46,6 +46,7 @@ import {
   writtenAt,
 } from "../devices/stored-readings.ts";
 import { deviceProblemTable } from "../devices/tables.ts";
+import { dateEvent } from "../nodes/contact.ts";
 import { type Arrivals, type NamedNode, namedNodes } from "../nodes/node-views.ts";
 import type { RoomRules } from "./combining-rules.ts";
 import type { DoorFold } from "./doors.ts";
@@ -87,7 +88,7 @@ export interface SampleView {
  * The facts about a sample's Pi and device that its readings depend on. `isUnproven` means that
  * nothing shows that the Pi is still running, so its readings count as stale.
  */
-interface SampleFacts extends Pick<NamedNode, "name" | "isUnproven"> {
+interface SampleFacts extends Pick<NamedNode, "name" | "isUnproven" | "backlogUntilMs"> {
   readonly device: Device | undefined;
   readonly isShown: boolean;
   /**
@@ -151,7 +152,7 @@ export function sampleView(
 
 function gatherFacts(
   replica: Replica,
-  { node: { origin }, name, isUnproven, isAbsent }: NamedNode,
+  { node: { origin }, name, isUnproven, isAbsent, backlogUntilMs }: NamedNode,
   { sensor, readings }: StoredSample,
   context: ReadingsContext,
 ): SampleFacts {
@@ -180,7 +181,8 @@ function gatherFacts(
   const hasFailureReports = deviceFailures(replica).has(id);
   const failedMs = hasFailureReports ? failureTime(replica, id, reporters()) : -Infinity;
 
-  return { name, isUnproven, device, isShown, failedMs, bootMs: startOfClock(context) };
+  const bootMs = startOfClock(context);
+  return { name, isUnproven, backlogUntilMs, device, isShown, failedMs, bootMs };
 }
 
 function hasSameFacts(facts: SampleFacts, others: SampleFacts): boolean {
@@ -399,11 +401,12 @@ function overdueAgeMs(reading: StoredReading, device: Device | undefined): Milli
 
 /** Builds the view of one reading. Until the monotonic time `untilMs`, only its age changes. */
 function readingView(
-  { entry, heardMs }: HeldEntry,
+  held: HeldEntry,
   reading: StoredReading,
-  { name, isUnproven, device, failedMs, bootMs }: SampleFacts,
+  { name, isUnproven, backlogUntilMs, device, failedMs, bootMs }: SampleFacts,
   nowMs: Millis,
 ): { readonly view: ReadingView; readonly untilMs: Millis } {
+  const { entry, heardMs } = held;
   const { sensor, kind, value, everyMs, simulated, restored, stillMs, heldMs = 0 } = reading;
   const isWireless = isWirelessSensor(device);
   const room = roomOfReading(reading, device);
@@ -434,6 +437,10 @@ function readingView(
   const openUntilMs = Math.max(expiresMs, confirmedMs + OPEN_WINDOW_MS_MIN);
   const isOpenWindow = mountedOn === "window" && isOpenContact(reading) && nowMs <= openUntilMs;
 
+  const seenMs = confirmedMs - heldMs;
+  const atWallMs = correctTimestamp(writtenAt(entry, reading) - heldMs, seenMs, bootMs);
+  const stampedMs = bootMs === undefined ? seenMs : atWallMs - bootMs;
+
   const view: ReadingView = {
     node: entry.origin,
     sensor: `${name}/${device?.name ?? id}${part}`,
@@ -442,8 +449,8 @@ function readingView(
     kind,
     value: isBooleanKind(kind) ? value !== 0 : value,
     unit: unitOf(kind),
-    atWallMs: correctTimestamp(writtenAt(entry, reading) - heldMs, confirmedMs - heldMs, bootMs),
-    ageMs: nowMs - confirmedMs + heldMs,
+    atWallMs,
+    ageMs: nowMs - dateEvent(held, { seenMs, stampedMs, backlogUntilMs }),
     stale,
     simulated: simulated === 1,
     ...(!countsForRoom(device?.counts_for_room, sensor, kind) && { isRuledOut: true }),

@@ -22,7 +22,7 @@ export interface ReadingView {
   readonly unit: Unit;
   /** The time of the measurement by its writer's clock. Display it, but never decide by it. */
   readonly atWallMs: Millis;
-  /** The time since its measurement, by this node's own monotonic clock. */
+  /** The time since its measurement. See `dateEvent` in `nodes/contact.ts`. */
   readonly ageMs: Millis;
   /**
    * Set if a Pi has republished an unchanged value because its device was still alive. It is the

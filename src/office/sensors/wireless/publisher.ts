@@ -60,7 +60,13 @@ import {
   sampleTable,
   sharedSamplesTable,
 } from "../../devices/tables.ts";
-import { offlineNodes, SILENT_MS, wasReachedSince } from "../../nodes/contact.ts";
+import {
+  backlogUntilMs,
+  dateEvent,
+  offlineNodes,
+  SILENT_MS,
+  wasReachedSince,
+} from "../../nodes/contact.ts";
 import { officeMeasurements } from "../../settings/tables.ts";
 import {
   contradictsLeakState,
@@ -220,10 +226,10 @@ export class WirelessPublisher {
   };
 
   private noteReading(device: Device, reading: StoredReading, held: HeldEntry): void {
-    const { entry, heardMs } = held;
+    const { entry } = held;
     const { key } = reading;
     const known = this.findPublished(key);
-    const measuredMs = heardMs - reading.ageMs;
+    const measuredMs = this.dateReading(reading, held);
 
     // When an entry is rewritten, its unchanged readings arrive again along with the new ones. Such
     // a reading has the same measurement time, and is older than when it was first written
@@ -243,6 +249,17 @@ export class WirelessPublisher {
     this.lapsed.delete(key);
     this.newest.set(key, other ? chooseNewer(other, incoming) : incoming);
     if ((this.waiting.get(key)?.measuredMs ?? 0) <= measuredMs) this.waiting.delete(key);
+  }
+
+  /** Returns when a published reading was heard or repeated, on the monotonic clock. */
+  private dateReading(reading: StoredReading, held: HeldEntry): Millis {
+    const { replica, self, clock } = this.context;
+    const nowMs = clock.monotonicMs();
+    return dateEvent(held, {
+      seenMs: held.heardMs - reading.ageMs,
+      stampedMs: nowMs - (clock.wallMs() - writtenAt(held.entry, reading)),
+      backlogUntilMs: backlogUntilMs(replica, self, nowMs, held.entry.origin),
+    });
   }
 
   /** Notes a reading whose Pi has restarted. That matters if it was the channel's newest one. */
