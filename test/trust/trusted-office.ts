@@ -20,8 +20,8 @@ export const identityOf = (name: string): Identity => identityOfSeed(keyOfName(n
 const OFFICE = identityOf("office");
 
 export class TrustedOffice extends MemoryOffice {
-  constructor(test: ConstructorParameters<typeof MemoryOffice>[0]) {
-    super(test, { features: [...new Set([...OFFICE_FEATURES, membersFeature as Feature])] });
+  constructor(test: ConstructorParameters<typeof MemoryOffice>[0], features = OFFICE_FEATURES) {
+    super(test, { features: [...new Set([...features, membersFeature as Feature])] });
   }
 
   /** Starts the Pi that creates the office. */

@@ -19,6 +19,7 @@ import { pause } from "#base/time/deadline";
 import type { FeatureContext } from "#feature/feature";
 import { instant } from "#feature/fields";
 import { Refused } from "#feature/operation";
+import { compareTexts } from "#mesh/protocol/crdt/lattice";
 import type { Copyable } from "#mesh/store/port";
 import { mayReport, wasEverAdopted } from "../devices/devices.ts";
 import { deviceOfSensor } from "../devices/shared/device-id.ts";
@@ -49,6 +50,7 @@ import type { HistoryFile } from "./storage/file-port.ts";
 import { retentionOf } from "./storage/retention.ts";
 import type { SeriesName } from "./storage/segment.ts";
 import { SegmentStore } from "./storage/segment-store.ts";
+import type { SeriesState } from "./storage/series-index.ts";
 import { TIERS } from "./storage/tiers.ts";
 import { importTable } from "./tables.ts";
 
@@ -328,7 +330,11 @@ export class History implements Service {
     this.recorder.load();
     const { file } = this;
 
-    return this.charts.seriesOf({ room, kind }).flatMap(({ number: series, name }) =>
+    const keyOf = ({ name }: SeriesState) => `${name.origin} ${name.sensor}`;
+    const sorted = this.charts
+      .seriesOf({ room, kind })
+      .toSorted((left, right) => compareTexts(keyOf(left), keyOf(right)));
+    return sorted.flatMap(({ number: series, name }) =>
       TIERS.flatMap((tier) => file.heads({ series, tier })).map(
         ({ tier, startMs, hash, seal }) => ({
           node: name.origin,

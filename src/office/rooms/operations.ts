@@ -8,6 +8,7 @@ import type { Operation } from "#feature/operation";
 import { encodedJson, operation, orRefuse } from "#feature/operation";
 import type { Requester } from "#feature/permission";
 import { PLACE_ANSWERS, placeParameters, selectRooms } from "#feature/place-filter";
+import { compareTexts } from "#mesh/protocol/crdt/lattice";
 import { deviceOfSensor } from "../devices/shared/device-id.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { PLACE_FIELDS, plainName } from "./identity/namesakes.ts";
@@ -17,11 +18,12 @@ import { checkEmpty, checkNameIsFree } from "./room-lifecycle.ts";
 import { readingSchema, readingsJson } from "./schemas.ts";
 import { roomTable, targetTable } from "./tables.ts";
 import { checkVisitorTarget } from "./targets/targets.ts";
+import type { ReadingView } from "./views.ts";
 
 export const roomOperations: readonly Operation<Rooms>[] = [
   operation({
     at: "GET /v1/readings",
-    summary: "List the latest readings of all sensors",
+    summary: "List the latest readings of all sensors, newest first",
     query: v.strictObject({
       ...placeParameters,
       kind: optionalField(kindParameter, "Only include readings of this kind."),
@@ -52,7 +54,7 @@ export const roomOperations: readonly Operation<Rooms>[] = [
         .filter((reading) => kind === undefined || reading.kind === kind)
         .filter((reading) => device === undefined || deviceOfSensor(reading.sensorKey) === device)
         .filter((reading) => node === undefined || wantedNodeIds.has(reading.node));
-      return encodedJson(readingsJson(matching));
+      return encodedJson(readingsJson(matching.sort(compareForListing)));
     },
   }),
 ];
@@ -94,4 +96,14 @@ export function checkRoomChanges(
     if (value !== undefined) orRefuse(checkVisitorTarget(key.kind, value.value));
     orRefuse(rooms.targets.choices.checkClock());
   }
+}
+
+/** Orders readings by their timestamps, which unlike their ages are the same on every Pi. */
+function compareForListing(left: ReadingView, right: ReadingView): number {
+  return (
+    right.atWallMs - left.atWallMs ||
+    compareTexts(left.sensorKey, right.sensorKey) ||
+    compareTexts(left.kind, right.kind) ||
+    compareTexts(left.node, right.node)
+  );
 }
