@@ -45,7 +45,8 @@ function startSensor(
 }
 
 test("a temperature offset corrects the humidity", () => {
-  const { readings, measure } = startSensor({ temperature: [{ offset: -4 }] });
+  const { sensor, readings, measure } = startSensor();
+  sensor.calibrate("climate", "temperature", -4);
   measure("temperature", 26);
   measure("humidity", 40);
   assert.deepEqual(
@@ -55,6 +56,18 @@ test("a temperature offset corrects the humidity", () => {
       ["humidity", 51],
     ],
   );
+});
+
+test("a filter that converts the temperature's unit doesn't change the humidity", () => {
+  const filters = { temperature: [{ offset: -32 }, { multiply: 5 / 9 }] };
+  const { sensor, readings, measure } = startSensor(filters);
+  measure("temperature", 78.8);
+  measure("humidity", 40);
+  assert.equal(readings.at(-1)?.value, 40);
+
+  // The offset applies to the converted temperature of 26 °C.
+  sensor.calibrate("climate", "temperature", -4);
+  assert.equal(Math.round(readings.at(-1)?.value ?? 0), 51);
 });
 
 test("without an offset the humidity is not changed", () => {

@@ -55,14 +55,16 @@ function addOffset(channel: Channel, filtered: number): number {
   return Math.min(max, Math.max(min, sum)) || 0;
 }
 
-/** Converts a humidity from the temperature at the sensor to the temperature of the room. */
+/**
+ * Converts a humidity from the temperature at the sensor to the temperature of the room. Only the
+ * calibration offset says that the two differ, because a filter may merely convert a unit.
+ */
 function convertHumidity({ sensor, device }: Channel, humidity: number): number {
   const thermometer = device.channels.get(keyOf({ sensor, kind: "temperature" }));
   if (thermometer?.accepted === undefined) return humidity;
 
-  const measured = thermometer.accepted.value;
-  const room = calibrated(thermometer.filters, measured) + offsetOf(thermometer);
-  return humidityAt(humidity, measured, room);
+  const measured = calibrated(thermometer.filters, thermometer.accepted.value);
+  return humidityAt(humidity, measured, measured + offsetOf(thermometer));
 }
 
 function offsetOf(channel: Channel): number {
