@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { basename } from "node:path";
 import test from "node:test";
 import type { NodeId } from "#base/id";
+import { diagnose } from "#base/problems/diagnoses";
 import { englishOf } from "#base/problems/diagnosis";
 import { EXAMPLE_KEY } from "#feature/fields";
 import type { Hardware } from "#firmware-bridge/buses/hardware";
@@ -327,6 +328,23 @@ test("a USB board is offered by its socket, and keeps that path when its twin ar
   link(sharedName, "ttyUSB1");
   link(socket(0), "ttyUSB1");
   assert.deepEqual(await paths(), [socket(0), socket(1)]);
+});
+
+test("a serial port is offered with the name of its USB device", async () => {
+  const { files, scan } = fakePi();
+  const links = {
+    "by-id": "usb-ITead_Sonoff_Zigbee_3.0_USB_Dongle_Plus_1a2b-if00-port0",
+    "by-path": "platform-xhci-hcd.0-usb-0:1:1.0-port0",
+  };
+  for (const [folder, name] of Object.entries(links)) {
+    files.put(`/dev/serial/${folder}`, { [name]: "" });
+    files.link(`/dev/serial/${folder}/${name}`, "/dev/ttyUSB0");
+  }
+
+  const [port] = await scan();
+  const product = "ITead Sonoff Zigbee 3.0 USB Dongle Plus 1a2b";
+  assert.equal(port?.what, englishOf(diagnose("found-named-port", { product })));
+  assert.equal(port?.settings?.path, `/dev/serial/by-path/${links["by-path"]}`);
 });
 
 test("a kernel chip is offered by its place, whichever number Linux gives it", async () => {

@@ -88,11 +88,11 @@ export async function scanSensors(
 
   found.push(...(await scanBuses(hardware, timers, inUse)));
 
-  for (const { path, names } of await serialPorts(files)) {
+  for (const { path, names, product } of await serialPorts(files)) {
     const settings = { platform: "serial", name: "Serial board", path };
     found.push({
       where: path,
-      what: diagnose("found-serial-port"),
+      what: product ? diagnose("found-named-port", { product }) : diagnose("found-serial-port"),
       settings,
       names,
       use: "once configured",
@@ -327,6 +327,8 @@ interface SerialPort {
   readonly path: string;
   /** All paths of the port. */
   readonly names: readonly string[];
+  /** What the USB device calls itself, which lets people tell a board from a Zigbee stick. */
+  readonly product: string | undefined;
 }
 
 /**
@@ -338,9 +340,18 @@ async function serialPorts(files: SensorFiles): Promise<readonly SerialPort[]> {
   const byId = await linksIn(files, BY_ID);
   const byPath = await linksIn(files, BY_PATH);
   return [...byPath].map(([device, path]) => {
-    const names = [device, path, byId.get(device)].filter((name) => name !== undefined);
-    return { path, names };
+    const idPath = byId.get(device);
+    const names = [device, path, idPath].filter((name) => name !== undefined);
+    return { path, names, product: idPath && readProduct(idPath) };
   });
+}
+
+/** Turns `/dev/serial/by-id/usb-1a86_USB_Serial-if00-port0` into "1a86 USB Serial". */
+function readProduct(idPath: string): string {
+  return idPath
+    .slice(BY_ID.length + 1)
+    .replace(/^usb-|-if\w\w(?:-port\d+)?$/g, "")
+    .replace(/_+/g, " ");
 }
 
 /** Maps each device file to the first symbolic link in `folder` that points to it. */
