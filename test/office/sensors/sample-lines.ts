@@ -8,6 +8,12 @@ type Sample = readonly [line: string, expected: Readings | RegExp, options?: Lin
 const WARM = { temperature: 21.5 };
 const AIR = { ...WARM, humidity: 44 };
 const PROBES = '{"DS18B20-1":{"Temperature":39.2},"DS18B20-2":{"Temperature":70.7},"TempUnit":"F"}';
+/** The first of three probes has failed, so Tasmota has numbered the other two anew. */
+const RENUMBERED = JSON.stringify({
+  "DS18B20-1": { Id: "0000048EC42B", Temperature: 21.5 },
+  "DS18B20-2": { Id: "0000048EC43C", Temperature: 12 },
+  TempUnit: "C",
+});
 
 /** These are sent as "label: value", and as the heading and the cell of a CSV file. */
 export const SPELLINGS: readonly (readonly [label: string, value: string, Readings])[] = [
@@ -53,6 +59,10 @@ export const SAMPLES: readonly Sample[] = [
   ["Temp: 70.7, Pressure: 100900", { ...WARM, pressure: 1009 }, { unit: "F, Pa" }],
   ["Temp: 21.5 C", WARM, { unit: "F" }],
   [PROBES, WARM, { field: "DS18B20-2" }],
+  [RENUMBERED, WARM, { field: "0000048EC42B.Temperature" }],
+  [RENUMBERED, WARM, { field: "0000048ec42b" }],
+  ['{"DS18B20":{"Id":"0000048EC42B","Temperature":21.5}}', WARM, { field: "0000048EC42B" }],
+  ['{"probes":[{"id":"b","temp":12},{"id":"a","temp":21.5}]}', WARM, { field: "probes.a.temp" }],
   ["Probe: 21.5", WARM, { field: "probe", kind: "temperature" }],
   ['{"Time":"1970-01-01T00:07:10","temp":21.5,"TotalStartTime":"2025-03-01T10:00:00"}', WARM],
   ['{"temp":21.5,"ts":1200000000,"boot":{"time":"2025-03-01 10:00"}}', WARM],
@@ -89,6 +99,8 @@ export const SAMPLES: readonly Sample[] = [
   [PROBES, /None of the labels \(DS18B20-1.Temperature, DS18B20-2/],
   ['{"DS18B20":{"Temperature":4},"SHT3X":{"Temperature":null}}', /several temperature values/],
   [PROBES, /no field called "air"/, { field: "air" }],
+  [RENUMBERED, /no field called "0000048EC41A/, { field: "0000048EC41A.Temperature" }],
+  [RENUMBERED, /None of the labels \(0000048EC42B.Temperature, 0000048EC43C/],
   ['{"tC":21.5,"tF":40}', /several temperature values/],
   ["Outside: temp=3 hum=80", /None of the labels/],
   ["Dew point (°C): 8.7", /None of the labels/],

@@ -11,6 +11,11 @@ export interface LineField {
    * The field's labels, such as `["BME280", "Temperature"]` in nested JSON. Empty for a bare value.
    */
   readonly path: readonly string[];
+  /**
+   * The same path, in which each object that has an `Id` is named by it. Tasmota numbers its probes
+   * anew when one of them fails, so `DS18B20-2` can pass to another probe, but an `Id` can't.
+   */
+  readonly lastingPath?: readonly string[];
   /** The value as it was written, perhaps with a unit. */
   readonly text: string;
   /** The fields that give units, such as `TempUnit`, with the nearest first. */
@@ -20,6 +25,8 @@ export interface LineField {
 const DEPTH_MAX = 5;
 /** Matches keys that give a unit, such as "unit", "TempUnit" and "unit_temp". */
 const UNIT_KEY = /(units?(_of_measurement)?|scale)$|^units?_/i;
+/** An ID can only serve as a name without dots and commas, which separate labels and fields. */
+const USABLE_ID = /^[\w:-]{1,40}$/;
 
 /** Returns the values of a JSON object, including those of nested objects and lists. */
 export function splitObject(object: Values, outer?: Omit<LineField, "text">): readonly LineField[] {
@@ -28,12 +35,22 @@ export function splitObject(object: Values, outer?: Omit<LineField, "text">): re
 
   return entries.flatMap(([key, value]) => {
     const path = [...(outer?.path ?? []), key];
+    const lastingPath = [...(outer?.lastingPath ?? []), findId(value) ?? key];
     // A number is never a unit, as in `"coffee_scale": 812`.
     const givesUnit = UNIT_KEY.test(key) && typeof value !== "number";
     if (givesUnit || path.length > DEPTH_MAX) return [];
-    if (typeof value !== "object" || value === null) return { path, text: String(value), units };
-    return splitObject(value as Values, { path, units });
+
+    const field = { path, lastingPath, units };
+    if (typeof value !== "object" || value === null) return { ...field, text: String(value) };
+    return splitObject(value as Values, field);
   });
+}
+
+/** Returns an object's ID if it is a text. A number usually only gives the object's position. */
+function findId(value: unknown): string | undefined {
+  const object = mappingOf(value);
+  const id = object.Id ?? object.id ?? object.ID;
+  return typeof id === "string" && USABLE_ID.test(id) ? id : undefined;
 }
 
 /** Returns `[["Temp", "C"]]` for the entry `TempUnit: "C"`, or for `units: { Temp: "C" }`. */

@@ -327,10 +327,16 @@ function chooseFields(fields: readonly LineField[], options: LineOptions, kind: 
  * Returns how many of a field's labels one of the paths covers, or undefined if none matches. For
  * the field `BME280.Temperature`, the path "BME280" gives 1.
  */
-function findDepth({ path }: LineField, paths: readonly string[]): number | undefined {
+function findDepth(
+  { path, lastingPath = path }: LineField,
+  paths: readonly string[],
+): number | undefined {
   const wanted = paths.map((text) => text.toLowerCase());
   const depths = path.map((_, index) => path.length - index);
-  return depths.find((depth) => wanted.includes(path.slice(0, depth).join(".").toLowerCase()));
+  const isWanted = (labels: readonly string[]) => wanted.includes(labels.join(".").toLowerCase());
+  return depths.find(
+    (depth) => isWanted(path.slice(0, depth)) || isWanted(lastingPath.slice(0, depth)),
+  );
 }
 
 /**
@@ -389,8 +395,9 @@ function reportUnsupported(fields: readonly LineField[], options: LineOptions): 
   if (numbers.length > 0) options.onUnsupported?.(listPaths(numbers));
 }
 
+/** People copy these paths into the setting `field`, so the list has the names that last. */
 function listPaths(fields: readonly LineField[]): string {
-  return fields.map(({ path }) => path.join(".")).join(", ");
+  return fields.map(({ path, lastingPath = path }) => lastingPath.join(".")).join(", ");
 }
 
 /** Adds the fields that all readings of a line share, such as the time. */
