@@ -104,9 +104,10 @@ export class Devices implements Service {
     return this.assigned.filter(({ id }) => !blocked.has(id));
   }
 
-  /** Whether this node is a laptop that has left the office. */
+  /** Whether this node is a laptop that has left the office, or is only just returning. */
   get hasLeftOffice(): boolean {
-    return this.hasLeft;
+    // After the laptop's return, `served` only includes the network devices from the next poll on.
+    return this.hasLeft || this.basis.hasLeft === true;
   }
 
   /**

@@ -140,10 +140,13 @@ export class ReadingPublisher implements Service {
         const isGone = formerRooms.has(id) || wasEverAdopted(context.replica, id);
         if (!isGone || isHeardByRadio(allDevices.get(id))) continue;
 
-        // Deleting the entry must not lose a leak sensor's latest state, or an open window.
+        // Deleting the entry must not lose a leak sensor's latest state, or an open window. A
+        // laptop that seems to have left the office may only be waiting for its router.
         const isNeeded =
           isWirelessSensor(allDevices.get(id)) &&
-          (hasLatestLeakState(context, sensor) || isStillOpen(context, sensor, entry));
+          (devices.hasLeftOffice ||
+            hasLatestLeakState(context, sensor) ||
+            isStillOpen(context, sensor, entry));
         if (!isNeeded) sampleTable.delete(context, sensor);
         continue;
       }

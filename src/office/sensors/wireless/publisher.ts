@@ -544,9 +544,12 @@ export class WirelessPublisher {
     const isFresh = clock.monotonicMs() - ownRow.heardMs + ageMs < freshMs(everyMs);
 
     if (!this.listened.has(id)) {
+      const device = officeDevices(replica).get(id);
+      // A laptop that seems to have left the office may only be waiting for its router.
+      if (isWirelessSensor(device) && this.devices.hasLeftOffice) return true;
+
       // Keep a fresh reading for the Pis that take the sensor over, or for a Pi that is now its
       // only listener, because they get the value from this entry.
-      const device = officeDevices(replica).get(id);
       const isListener = device && this.devices.pisOf(device).includes(this.context.self);
       const isShown = isListener || isHeardByRadio(device) || isOpenContact(reading);
       return isFresh && restored !== 1 && isShown;
