@@ -34,6 +34,8 @@ export interface Reading {
   readonly pauses?: Pauses | undefined;
   /** For such a sensor, the age at which the lack of a newer value is a problem, or Infinity. */
   readonly overdueMs?: Millis | undefined;
+  /** Identifies the settings that the value was read with. The office adds it after the driver. */
+  readonly settingsHash?: number | undefined;
 }
 
 /** The longest name that people can give to a device. */

@@ -105,6 +105,7 @@ function validateSample(sensor: string, sample: SampleRecord): StoredSample {
       changedMs,
       pauses: reading.pauses,
       overdueMs: reading.overdueMs,
+      settingsHash: reading.settingsHash,
       sensor,
       kind,
       key,
@@ -117,9 +118,10 @@ function validateSample(sensor: string, sample: SampleRecord): StoredSample {
 /** Converts a new reading for storage. For motion, `stillMs` is the time since the last motion. */
 export function storedReading(
   { clock, replica }: NodeContext,
-  { sensor, kind, value, room = "", simulated, everyMs, ageMs = 0, pauses, overdueMs }: Reading,
+  reading: Reading,
   stillMs: Millis | undefined,
 ): StoredReading {
+  const { sensor, kind, value, room = "", simulated, everyMs, ageMs = 0, overdueMs } = reading;
   const wallMs = Math.max(0, Math.floor(clock.wallMs()));
   const isBehind = replica.clock.latest.wallMs - wallMs > CLOCK_GAP_MS_MAX;
   return {
@@ -134,7 +136,8 @@ export function storedReading(
     simulated: simulated ? 1 : undefined,
     wallMs: isBehind ? Math.max(0, wallMs - ageMs) : undefined,
     stillMs,
-    pauses,
+    pauses: reading.pauses,
+    settingsHash: reading.settingsHash,
     // A filter can hold a reading back until it is already overdue.
     overdueMs: overdueMs === Infinity ? undefined : overdueMs && Math.max(0, overdueMs),
   };

@@ -70,6 +70,8 @@ const reading = record({
   pauses: optional(nested(15, pauses)),
   /** For a script or a board, the age at which the lack of a newer value is a problem, if ever. */
   overdueMs: optional(uint(16)),
+  /** Identifies the settings that the value was read with. See `settings-hash.ts`. */
+  settingsHash: optional(uint(17)),
 });
 
 /**

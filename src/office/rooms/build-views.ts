@@ -36,6 +36,7 @@ import {
   reportingPis,
 } from "../devices/devices.ts";
 import { roomOfReading } from "../devices/sample-index.ts";
+import { matchesDevice } from "../devices/settings-hash.ts";
 import { countsForRoom } from "../devices/shared/counting.ts";
 import { deviceOfSensor } from "../devices/shared/device-id.ts";
 import {
@@ -144,7 +145,8 @@ export function sampleView(
   const facts = gatherFacts(replica, node, stored, context);
   if (before !== undefined && hasSameFacts(before.facts, facts)) return before;
 
-  const shown = facts.isShown ? stored.readings.filter(({ kind }) => !isHistoryKind(kind)) : [];
+  const current = stored.readings.filter((reading) => matchesDevice(facts.device, reading));
+  const shown = facts.isShown ? current.filter(({ kind }) => !isHistoryKind(kind)) : [];
   const results = shown.map((reading) => readingView(held, reading, facts, context.nowMs));
   const untilMs = Math.min(...results.map((result) => result.untilMs));
   return { readings: results.map(({ view }) => view), untilMs, facts };

@@ -13,6 +13,7 @@ import type { Reading } from "#base/readings/reading";
 import type { Millis } from "#base/time/time";
 import type { NodeContext } from "#mesh/node-context";
 import { compareTexts } from "#mesh/protocol/crdt/lattice";
+import { matchesSettings } from "../devices/settings-hash.ts";
 import { compareLeakStates, readingsIn, writtenAt } from "../devices/stored-readings.ts";
 import { sampleTable } from "../devices/tables.ts";
 
@@ -21,7 +22,8 @@ export function findLeakState({ replica }: NodeContext, sensor: string) {
   const states = [...replica.origins()].flatMap(({ origin }) => {
     const entry = sampleTable.row(replica, origin, sensor)?.entry;
     const reading = entry && readingsIn(entry).find(({ kind }) => isAlarmKind(kind));
-    if (entry === undefined || reading === undefined) return [];
+    if (entry === undefined || reading === undefined || !matchesSettings(replica, reading))
+      return [];
 
     const { value, changedMs = 0, heldMs = 0 } = reading;
     const measuredMs = (reading.wallMs ?? writtenAt(entry, reading)) - heldMs;

@@ -5,10 +5,11 @@
 // A reading's `everyMs` is the expected time until the next one, and 0 marks the value as stale.
 // The platform "push" stands for readings that scripts send to the API.
 
-import { type CustomKind, isListed } from "#base/readings/custom-kind";
+import { isListed } from "#base/readings/custom-kind";
 import { isAlarmKind, isSlowKind, type Kind } from "#base/readings/kind";
 import type { Passage } from "#base/readings/passage";
 import type { Reading } from "#base/readings/reading";
+import { isSameList } from "#base/same-list";
 import type { Service } from "#base/service";
 import { type Millis, SECOND_MS } from "#base/time/time";
 import type { Sensor } from "#firmware-bridge/sensors/sensor";
@@ -21,6 +22,7 @@ import {
   wasEverAdopted,
 } from "../devices/devices.ts";
 import type { Devices } from "../devices/served-devices.ts";
+import { matchesSettings } from "../devices/settings-hash.ts";
 import { deviceOfSensor } from "../devices/shared/device-id.ts";
 import type { StoredReading } from "../devices/stored-readings.ts";
 import {
@@ -72,8 +74,8 @@ export class ReadingPublisher implements Service {
   /** Readings to write, by sensor and kind. */
   private batch = new Map<string, Map<Kind, StoredReading>>();
   private cancelHold: (() => void) | undefined;
-  /** The list that the stored readings were last compared with. */
-  private measurements: readonly CustomKind[] | undefined;
+  /** The measurements and the devices that the stored readings were last compared with. */
+  private settings: readonly unknown[] = [];
   private readonly wireless: WirelessPublisher;
 
   constructor(
@@ -94,7 +96,7 @@ export class ReadingPublisher implements Service {
     this.followDevices();
     this.devices.onChange(() => void Promise.resolve().then(() => this.followDevices()));
     this.devices.every(SECOND_MS, () => this.followDevices());
-    this.devices.every(SECOND_MS, () => this.followMeasurements());
+    this.devices.every(SECOND_MS, () => this.followSettings());
   }
 
   async stop(): Promise<void> {
@@ -164,17 +166,21 @@ export class ReadingPublisher implements Service {
     }
   }
 
-  /** Deletes this Pi's latest readings of the measurements that have been removed. */
-  private followMeasurements(): void {
+  /** Deletes this Pi's latest readings if their measurement is gone, or their settings changed. */
+  private followSettings(): void {
     const { context } = this;
     const measurements = officeMeasurements(context.replica);
-    if (measurements === this.measurements) return;
+    const settings = [measurements, officeDevices(context.replica)];
+    if (isSameList(settings, this.settings)) return;
 
-    this.measurements = measurements;
+    this.settings = settings;
     this.writeBatch();
     for (const { key: sensor } of sampleTable.rowsIn(context.replica.state(context.self))) {
       const readings = lastReadings(context, sensor);
-      const kept = readings.filter(({ kind }) => isListed(kind, measurements));
+      const kept = readings.filter(
+        (reading) =>
+          isListed(reading.kind, measurements) && matchesSettings(context.replica, reading),
+      );
       if (kept.length === readings.length) continue;
 
       if (kept.length > 0) sampleTable.set(context, sensor, toSample(kept));

@@ -24,6 +24,7 @@ import { type Device, isWirelessSensor, officeDevices, reachOf } from "../device
 import { OpenDevices } from "../devices/open-devices.ts";
 import { dropRefusals, noteRefusal } from "../devices/refused-values.ts";
 import type { Devices } from "../devices/served-devices.ts";
+import { hashSettings } from "../devices/settings-hash.ts";
 import { readingsIn, sampleRows } from "../devices/stored-readings.ts";
 import { deviceProblemTable, passwordTable, unreachedTable } from "../devices/tables.ts";
 import { detectIsolation } from "../nodes/contact.ts";
@@ -295,8 +296,9 @@ export class Sensors implements Service {
     sensor.start((reading) => {
       this.reporting.add(sensor);
       noteDelivery(this.context, reading);
-      const inRoom = Object.assign({}, reading, simulatedFlag, { room: roomOf(reading) });
-      for (const listener of this.listeners) listener.reading(inRoom, sensor);
+      const added = { room: roomOf(reading), settingsHash: hashSettings(config, reading.kind) };
+      const completed = Object.assign({}, reading, simulatedFlag, added);
+      for (const listener of this.listeners) listener.reading(completed, sensor);
     });
     return sensor;
   }

@@ -9,6 +9,7 @@ import type { Reading } from "#base/readings/reading";
 import type { KnownValue } from "#firmware-bridge/sensors/sensor";
 import type { NodeContext } from "#mesh/node-context";
 import { officeDevices, pushedPis } from "../devices/devices.ts";
+import { matchesSettings } from "../devices/settings-hash.ts";
 import { deviceOfSensor } from "../devices/shared/device-id.ts";
 import { readingsIn } from "../devices/stored-readings.ts";
 import { sampleTable } from "../devices/tables.ts";
@@ -26,7 +27,7 @@ export function lastSent(
   const candidates = pis.flatMap((pi): KnownValue[] => {
     const row = sampleTable.row(replica, pi, sensor);
     const reading = row && readingsIn(row.entry).find((stored) => stored.kind === kind);
-    if (row === undefined || reading === undefined) return [];
+    if (row === undefined || reading === undefined || !matchesSettings(replica, reading)) return [];
 
     // If that Pi has restarted or failed since, the script isn't to blame for the pause.
     if (reading.restored === 1 || unreachedMs(replica, self, clock.monotonicMs(), pi) > 0)
@@ -53,5 +54,5 @@ export function findOwnValues({ replica, self }: NodeContext, id: string): reado
     .entriesIn(replica.state(self))
     .filter(({ entry }) => deviceOfSensor(sampleTable.keyOf(entry.key) ?? "") === id)
     .flatMap(({ entry }) => readingsIn(entry))
-    .filter(({ pauses }) => pauses !== undefined);
+    .filter((reading) => reading.pauses !== undefined && matchesSettings(replica, reading));
 }

@@ -182,7 +182,7 @@ for (const order of ORDERS) {
       reading: () => lab.measure(40, { kind: TANK }),
     };
     // A real writer has the setting, and so would not delete its reading as a removed one.
-    context.mock.method(Object(ReadingPublisher.prototype), "followMeasurements", () => {});
+    context.mock.method(Object(ReadingPublisher.prototype), "followSettings", () => {});
     for (const step of order) {
       steps[step]();
       await office.run(5 * SECOND_MS);

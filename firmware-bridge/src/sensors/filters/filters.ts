@@ -73,6 +73,11 @@ export function calibrated(specs: readonly FilterSpec[], value: number): number 
   return specs.reduce((carried, spec) => calibrationOf(spec)?.(carried) ?? carried, value);
 }
 
+/** Whether a filter changes what a value means, rather than smoothing it or holding it back. */
+export function isCalibration(spec: FilterSpec): boolean {
+  return calibrationOf(spec) !== undefined;
+}
+
 function calibrationOf(spec: FilterSpec): ((value: number) => number) | undefined {
   if ("offset" in spec) return (value) => value + spec.offset;
   if ("multiply" in spec) return (value) => value * spec.multiply;

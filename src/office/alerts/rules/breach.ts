@@ -38,6 +38,8 @@ export interface Breach {
   /** The key of the sensor that measured the value, or of the first of several. */
   readonly sensorKey: string;
   readonly sensorCount: number;
+  /** Identifies the settings with which that sensor measured the value. */
+  readonly settingsHash?: number | undefined;
   /** The sensor has stopped reporting, so the present value is unknown. */
   readonly isStale: boolean;
 }
@@ -51,8 +53,10 @@ export interface Circumstances {
   readonly roomRule: RoomRule;
   /** Whether the rule's hours and occupancy allow an alert. Undefined if that can't be checked. */
   meetsConditions(): boolean | undefined;
-  /** Whether the rule still watches a sensor, although no Pi has a reading from it. */
-  isAwaited(sensorKey: string): boolean;
+  /** Whether the rule still watches a breach's sensor, although no Pi has a reading from it. */
+  isAwaited(breach: Breach): boolean;
+  /** Returns the hash of the settings with which a sensor now measures the rule's kind. */
+  findSettingsHash(sensorKey: string): number | undefined;
 }
 
 type WatchedSensor = Pick<ReadingView, "kind" | "sensorKey"> & {
@@ -128,7 +132,10 @@ export function evaluate(
   const measured =
     measureBreach(rule, readings, before, circumstances) ??
     recallState(rule, readings, before, circumstances);
-  if (measured) return { ...measured, state: findState(rule, measured.sinceMs, circumstances) };
+  if (measured) {
+    const settingsHash = circumstances.findSettingsHash(measured.sensorKey);
+    return { ...measured, settingsHash, state: findState(rule, measured.sinceMs, circumstances) };
+  }
   if (before === undefined || !isHiddenBySilentSensor(rule, readings, before, circumstances))
     return undefined;
 
@@ -207,8 +214,8 @@ function isHiddenBySilentSensor(
   if (!updateStanding(rule, { readings: [last], targets }, { lastedMs: 0, state: "active" }))
     return false;
 
-  if (isAwaited(before.sensorKey)) return true;
-  // The sensor has been removed or moved, or the rule no longer watches it.
+  if (isAwaited(before)) return true;
+  // The sensor has been removed, moved or set to read something else, or the rule ignores it now.
   if (readings.length === 0) return false;
   // Only an alert that has fired needs a fresh reading to show that a contact is closed.
   if (rule.kind === "contact" && before.state === "pending") return false;

@@ -4,13 +4,14 @@
 import type { FeatureContext } from "#feature/feature";
 import { isInTime, isWanted, needsTime, type RoomFacts, ruleTime } from "../../control/rules.ts";
 import { officeDevices } from "../../devices/devices.ts";
+import { findSettingsHash, matchesSettings } from "../../devices/settings-hash.ts";
 import { countsForRoom } from "../../devices/shared/counting.ts";
 import { deviceOfSensor } from "../../devices/shared/device-id.ts";
 import { mountingOf } from "../../rooms/build-views.ts";
 import { roomsFeature } from "../../rooms/feature.ts";
 import { needsCooling } from "../../thermostats/comfort.ts";
 import { thermostatsFeature } from "../../thermostats/feature.ts";
-import { type AlertingRule, type Circumstances, watches } from "./breach.ts";
+import { type AlertingRule, type Breach, type Circumstances, watches } from "./breach.ts";
 
 const NO_TARGETS: RoomFacts["targets"] = [];
 
@@ -25,7 +26,8 @@ export function findCircumstances(
     // This isn't an alert rule. It says how the room's sensors are combined into one value.
     roomRule: context.use(roomsFeature).ruleOf(room, rule.kind),
     meetsConditions: () => meetsConditions(context, rule, room),
-    isAwaited: (sensorKey) => isAwaited(context, rule, room, sensorKey),
+    isAwaited: (breach) => isAwaited(context, rule, room, breach),
+    findSettingsHash: (sensorKey) => findSettingsHash(context.replica, sensorKey, rule.kind),
   };
 }
 
@@ -76,10 +78,15 @@ function meetsConditions({ use }: FeatureContext, rule: AlertingRule, room: stri
  * Whether a rule watches a sensor that has no reading at all, which happens for a while after a
  * power cut or a failover.
  */
-function isAwaited(context: FeatureContext, rule: AlertingRule, room: string, sensorKey: string) {
+function isAwaited(context: FeatureContext, rule: AlertingRule, room: string, breach: Breach) {
+  const { sensorKey, settingsHash } = breach;
   const rooms = context.use(roomsFeature);
   const id = deviceOfSensor(sensorKey);
   if (!officeDevices(context.replica).has(id) || rooms.isDeleted(room)) return false;
+
+  // A sensor that has been set to read something else will never take its last value back.
+  const lastReading = { sensor: sensorKey, kind: rule.kind, settingsHash };
+  if (!matchesSettings(context.replica, lastReading)) return false;
 
   const hasReading = rooms
     .readingsOf(id)

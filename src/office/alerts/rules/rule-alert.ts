@@ -20,7 +20,7 @@ export function describeBreach(
   { use, replica }: FeatureContext,
   rule: AlertingRule,
   room: string,
-  { value, sensorKey, sensorCount, isStale }: Omit<Breach, "state" | "sinceMs">,
+  { value, sensorKey, sensorCount, settingsHash, isStale }: Omit<Breach, "state" | "sinceMs">,
 ): Problem {
   const device = officeDevices(replica).get(deviceOfSensor(sensorKey))?.name ?? sensorKey;
   const figures = {
@@ -30,6 +30,7 @@ export function describeBreach(
     value,
     sensor: sensorKey,
     ...(sensorCount === 1 && { sensor_name: device }),
+    ...(settingsHash !== undefined && { settings_hash: settingsHash }),
     ...(isStale && { stale: 1 }),
   };
 
@@ -56,6 +57,7 @@ export function restoreBreach(
     sensorKey,
     // An alert only has a sensor's name if there was exactly one sensor. 2 stands for several.
     sensorCount: figures.sensor_name === undefined ? 2 : 1,
+    settingsHash: typeof figures.settings_hash === "number" ? figures.settings_hash : undefined,
     isStale: true,
   };
 }

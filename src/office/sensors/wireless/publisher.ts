@@ -39,6 +39,12 @@ import {
   reachOf,
 } from "../../devices/devices.ts";
 import type { Devices } from "../../devices/served-devices.ts";
+import {
+  findSettingsHash,
+  type HashedReading,
+  matchesDevice,
+  matchesSettings,
+} from "../../devices/settings-hash.ts";
 import { deviceOfSensor } from "../../devices/shared/device-id.ts";
 import {
   agedReadings,
@@ -154,6 +160,7 @@ export class WirelessPublisher {
       deleteWhere(this.heard, isRemoved);
       deleteWhere(this.lapsed, isRemoved);
       deleteWhere(this.restored, isRemoved);
+      this.forgetFormerSettings();
       if (served.length === 0 || hasOnlyRemovals) return;
 
       // A sensor may have been added, so look up what all Pis have already published.
@@ -209,6 +216,15 @@ export class WirelessPublisher {
     return true;
   }
 
+  /** Forgets the readings that were made before their devices' settings changed. */
+  private forgetFormerSettings(): void {
+    const isFormer = (reading: HashedReading) => !matchesSettings(this.context.replica, reading);
+    deleteWhere(this.newest, ({ reading }) => isFormer(reading));
+    deleteWhere(this.lapsed, ({ reading }) => isFormer(reading));
+    deleteWhere(this.waiting, ({ reading }) => isFormer(reading));
+    deleteWhere(this.restored, isFormer);
+  }
+
   /** Updates `newest` with the readings in an entry from any Pi. */
   private readonly noteEntry = (held: HeldEntry | undefined): void => {
     if (held === undefined || !hasReadings(held.entry.key)) return;
@@ -219,6 +235,7 @@ export class WirelessPublisher {
       if (device === undefined) continue;
 
       for (const reading of readings) {
+        if (!matchesDevice(device, reading)) continue;
         if (reading.restored === 1) this.noteRestored(reading, held);
         else this.noteReading(device, reading, held);
       }
@@ -441,6 +458,9 @@ export class WirelessPublisher {
       heldMs: this.timeSinceTakenMs({ reading, measuredMs }) || undefined,
       pauses: this.sensors.get(device.id)?.pausesOf?.(reading),
       overdueMs: undefined,
+      // The repeat of a reading from version 0.8.0 has no hash yet.
+      settingsHash:
+        reading.settingsHash ?? findSettingsHash(this.context.replica, reading.sensor, kind),
     };
     if (isSlowKind(kind)) return stored;
     if (isAlarmKind(kind)) return { ...stored, changedMs: stampLeakState(this.context, reading) };
@@ -538,6 +558,7 @@ export class WirelessPublisher {
     const { sensor, key, ageMs, everyMs, restored } = reading;
     const { replica, clock } = this.context;
     if (!isListed(reading.kind, officeMeasurements(replica))) return false;
+    if (!matchesSettings(replica, reading)) return false;
 
     const id = deviceOfSensor(sensor);
     const newest = this.newest.get(key);

@@ -68,6 +68,12 @@ export async function startLab(context: TestContext, way: Way) {
       }
     },
 
+    /** Changes the sensor's settings, on the Pi that has the heater. */
+    async edit(settings: object) {
+      await heaterPi.call(`PATCH /v1/devices/${SENSOR}`, settings);
+      await office.run(15 * SECOND_MS);
+    },
+
     /** Turns both Pis off for a while, and gives them time to start again. */
     async restart(downMs: Millis) {
       for (const stopping of office.pis) await office.wait(stopping.stop());

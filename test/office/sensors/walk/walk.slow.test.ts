@@ -129,6 +129,42 @@ walk("a rise from 22 to 45 °C raises the alarm on another Pi", ["failover"], as
   await expectOverheating(lab);
 });
 
+const FORGOTTEN = { temperature: undefined, alarms: [] };
+
+walk("a corrected setting ends its reading's alarm, also after a restart", [], async (lab) => {
+  await lab.repeat(22.4, 1);
+  await expectOverheating(lab);
+  await lab.edit(lab.device.correction);
+  await lab.expect(FORGOTTEN, "after the correction");
+
+  await lab.restart(MINUTE_MS);
+  await lab.office.run(3 * MINUTE_MS);
+  await lab.expect(FORGOTTEN, "after a restart");
+});
+
+walk("a corrected setting ends an alarm while the sensor's Pi is off", [], async (lab) => {
+  await lab.repeat(22.4, 1);
+  await expectOverheating(lab);
+  await lab.office.wait(lab.sensorPi.stop());
+  await lab.edit(lab.device.correction);
+  await lab.expect(FORGOTTEN, "while the Pi is off");
+
+  await lab.sensorPi.start();
+  await lab.office.run(3 * MINUTE_MS);
+  await lab.expect(FORGOTTEN, "after the Pi has started");
+});
+
+walk("a leak survives a rename, a move and a corrected thermometer", [], async (lab) => {
+  await lab.device.send({ temperature: 22.4, leak: true });
+  await lab.office.run(20 * SECOND_MS);
+  await lab.edit({ name: "Basement board", room: "hall" });
+  await lab.edit({ room: "lab" });
+  await lab.expect({ temperature: 22.4, leak: true, alarms: ["leak"] }, "after a move");
+
+  await lab.edit({ temperature: false });
+  await lab.expect({ temperature: undefined, leak: true, alarms: ["leak"] });
+});
+
 async function expectPastLeak(lab: Lab, format: (items: readonly object[]) => string[]) {
   const wet = { leak: true, at: lab.timeBefore(3 * HOUR_MS) };
   const dry = { leak: false, at: lab.timeBefore(2 * HOUR_MS) };

@@ -36,6 +36,8 @@ interface Message {
 export interface Device {
   /** The settings with which an administrator adds it. */
   readonly sensors: readonly Record<string, unknown>[];
+  /** A change to its settings after which it reads something other than its temperature. */
+  readonly correction: Record<string, unknown>;
   send(message: Message): unknown;
   /** Sends lines of text without a pause between them. */
   sendLines?(lines: readonly string[]): unknown;
@@ -66,6 +68,7 @@ export interface Way {
 const WIRED = "it is wired to one Pi";
 const ONLY_CURRENT = "its protocol only carries current values, in fixed fields";
 const UNCONNECTED = "it keeps no connection, so only an outage of a Pi can be noticed";
+const OTHER_CHANNEL = { channels: { temperature: "probe" } };
 const I2C_CHIPS = PLATFORM_LIST.flatMap(([name, { i2c }]) => (i2c ? [name] : []));
 
 export const WAYS: readonly Way[] = [
@@ -136,6 +139,7 @@ function createChip({ context, pi }: Site): Device {
       { platform: "w1" },
       { id: "probe", name: "Probe", platform: "gpio", kind: "leak", pin: 5 },
     ],
+    correction: { id: "28-000000000002" },
     send({ temperature, leak }) {
       const text = typeof temperature === "number" ? `YES t=${temperature * 1_000}` : "NO";
       repair();
@@ -153,6 +157,7 @@ function createTextDevice(
 ): Device {
   return {
     sensors: [settings],
+    correction: settings.platform === "push" ? { temperature: false } : { field: "leak" },
     sendLines,
     send: (message) => sendLines([JSON.stringify(message)]),
   };
@@ -236,6 +241,7 @@ function createZigbeeSensor({ office }: Site): Device {
 
   return {
     sensors: [{ platform: "mqtt_sensor", discovery_id: zigbeeId(1) }],
+    correction: OTHER_CHANNEL,
     send(message) {
       // A Zigbee leak sensor may be silent for 25 hours, so a mere thermometer announces no probe.
       if (message.leak !== undefined) announceZigbee(office.broker, 1, "board", probe);
@@ -250,6 +256,7 @@ function createBeacon({ office }: Site): Device {
   const address = addressOf(1);
   return {
     sensors: [{ platform: "bluetooth", mac: address }],
+    correction: OTHER_CHANNEL,
     send({ temperature, leak }) {
       const tenths = typeof temperature === "number" ? Math.round(temperature * 10) : -0x8000;
       const moisture = leak === undefined ? [] : [0x20, Number(leak)];
@@ -287,6 +294,7 @@ function createEsphomeBoard({ context }: Site): Device {
 
   return {
     sensors: [{ platform: "esphome", address: "192.0.2.60", mac }],
+    correction: OTHER_CHANNEL,
     send({ temperature, leak = false }) {
       isAnswering = true;
       states = [typeof temperature === "number" ? temperature : Number.NaN, Number(leak)];
