@@ -45,7 +45,7 @@ export interface QueuedRequest {
   /**
    * Resolves when the client has read the response, or has gone. The response takes up memory until
    * then, so it still counts for its client. It no longer counts for the total, because a client
-   * that doesn't read must not hold up others.
+   * that doesn't read must not hold up others. `Downloads` limits the memory of all such responses.
    */
   readonly delivered?: Promise<unknown>;
 }

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { get, type IncomingMessage } from "node:http";
 import { finished } from "node:stream/promises";
 import test, { type TestContext } from "node:test";
-import { DOWNLOADS_MAX, STALLED_MS } from "#api/http/downloads";
+import { DOWNLOAD_BYTES, DOWNLOADS_MAX, STALLED_MS } from "#api/http/downloads";
 import { historyFeature } from "#office/history/feature";
 import { runInProcess } from "../cli/in-process.ts";
 import { ask, assertProblem, raw, serve, systemClock } from "../support/api-harness.ts";
@@ -84,6 +84,24 @@ test("downloads are limited, hold up no chart, and make way when they stall", as
   await waitForStall();
   state.nowMs += STALLED_MS;
   assert.equal((await open("identity")).statusCode, 200);
+});
+
+test("the oldest unread response of any operation makes way for a new one", async (context) => {
+  const { port, pi } = await serve(context);
+  const sensor = "x".repeat((DOWNLOADS_MAX.total / 2) * DOWNLOAD_BYTES);
+  context.mock.method(pi.use(historyFeature), "segments", () => [{ sensor }]);
+  const open = async () => {
+    const url = `http://127.0.0.1:${port}/v1/history/segments?room=kitchen&kind=temperature`;
+    const request = get(url, { agent: false });
+    context.after(() => request.destroy());
+    const [response] = await once(request, "response");
+    return response as IncomingMessage;
+  };
+
+  const oldest = await open();
+  const others = [await open(), await open()];
+  await assert.rejects(finished(oldest.resume()), { code: "ECONNRESET" });
+  for (const response of others) await finished(response.resume());
 });
 
 test("nothing is exported for HEAD, or for HTTP/1.0", async (context) => {

@@ -3,8 +3,13 @@
 // The next part is only computed when the client has taken the earlier ones, so a download needs
 // little memory, and a client that stops reading causes no work. If a download fails, its connection
 // closes without the last chunk of the chunked encoding, which every client reports as an error.
+//
+// All other responses are complete before they are sent, and stay in memory until they have been
+// read. They count towards the same total, with one download for each megabyte. They are never
+// refused, because a client that doesn't read must not lock others out. The oldest ones make way.
 
 import type { ServerResponse } from "node:http";
+import type { Socket } from "node:net";
 import { finished, Readable } from "node:stream";
 import type { FastifyReply } from "fastify";
 import { refusal } from "#base/problems/refusals";
@@ -16,6 +21,7 @@ import type { RequestQueue } from "../request-queue.ts";
 
 /** The limits for open downloads. Each one holds up to a megabyte. */
 export const DOWNLOADS_MAX = { perClient: 8, total: 16 };
+export const DOWNLOAD_BYTES = 1024 * 1024;
 /** At a limit, a download that hasn't advanced for this long makes way for a new one. */
 export const STALLED_MS = 30 * SECOND_MS;
 /**
@@ -35,8 +41,17 @@ interface Download {
   advancedMs: Millis;
 }
 
+/** A complete response that the operating system hasn't fully taken over yet. */
+interface UnreadResponse {
+  readonly socket: Socket;
+  readonly bytes: number;
+}
+
 export class Downloads {
   private readonly open = new Set<Download>();
+  /** The oldest response comes first. */
+  private readonly unread = new Set<UnreadResponse>();
+  private unreadBytes = 0;
 
   constructor(
     private readonly queue: RequestQueue,
@@ -61,8 +76,39 @@ export class Downloads {
     const download = { clientKey, response, advancedMs: this.context.clock.monotonicMs() };
     this.open.add(download);
     finished(response, () => this.open.delete(download));
+    this.dropUnread();
     response.setTimeout(IDLE_MS_MAX);
     return Readable.from(this.computeParts(download, first, rest), { objectMode: false });
+  }
+
+  /** Counts a complete response of this size until its client has read it. */
+  countUntilRead({ request, raw: response }: FastifyReply, bytes: number): void {
+    const countBefore = this.count;
+    const unread = { socket: request.raw.socket, bytes };
+    this.unread.add(unread);
+    this.unreadBytes += bytes;
+    finished(response, () => this.forget(unread));
+
+    if (this.count > countBefore) this.dropUnread(unread);
+  }
+
+  /** The number of downloads that would take as much memory as everything that is unread. */
+  private get count(): number {
+    return this.open.size + Math.floor(this.unreadBytes / DOWNLOAD_BYTES);
+  }
+
+  /** Closes the connections of the oldest complete responses until the total is kept. */
+  private dropUnread(newest?: UnreadResponse): void {
+    for (const unread of this.unread) {
+      if (this.count <= DOWNLOADS_MAX.total || unread === newest) return;
+
+      this.forget(unread);
+      unread.socket.destroy();
+    }
+  }
+
+  private forget(unread: UnreadResponse): void {
+    if (this.unread.delete(unread)) this.unreadBytes -= unread.bytes;
   }
 
   /** Closes the download that has stalled for longest. Throws `Refused` if none has stalled. */

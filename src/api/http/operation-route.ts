@@ -106,6 +106,7 @@ function sendResult(reply: FastifyReply, result: unknown, downloads: Downloads):
   const bytes = Buffer.isBuffer(body) ? body : Buffer.from(body);
   const { clientKey = "" } = callerOf(reply.request);
   const payload = rest ? downloads.start(reply, clientKey, bytes, rest) : bytes;
+  if (rest === undefined) downloads.countUntilRead(reply, bytes.length);
 
   reply.code(status).type(type).headers(headers);
   if (file === undefined) return reply.send(payload);
