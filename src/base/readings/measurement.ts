@@ -83,6 +83,26 @@ export function valueAndAge(
   return ok({ value, ageMs: Math.max(0, Math.round(nowWallMs - atMs)) });
 }
 
+/**
+ * Sorts the parts of one message by their own times, oldest first. Do this before `valueAndAge`
+ * replaces future times with the present, or the readings of a fast clock would lose their order.
+ * A part without a usable time is current, so it stays behind all parts that were sent before it.
+ */
+export function sortByOwnTime<Part>(
+  parts: readonly Part[],
+  timeOf: (part: Part) => SentMeasurement["at"],
+  nowWallMs: Millis,
+): Part[] {
+  let latestMs = nowWallMs;
+  const dated = parts.map((part) => {
+    const ownMs = parseTimestamp(timeOf(part) ?? 0);
+    const atMs = ownMs >= UNIX_MS_MIN ? ownMs : latestMs;
+    latestMs = Math.max(latestMs, atMs);
+    return { part, atMs };
+  });
+  return dated.sort((left, right) => left.atMs - right.atMs).map(({ part }) => part);
+}
+
 /** Whether a reading is too old to use. A leak state never is, because it may not be sent again. */
 export function isTooOld(kind: Kind, ageMs: Millis = 0): boolean {
   return !isAlarmKind(kind) && ageMs > DELAY_MS_MAX;

@@ -267,13 +267,18 @@ export const deviceProblemTable = singleWriterTable({
 });
 
 /**
- * Why this Pi last refused a value of a device. The key is `ID.KIND`, or the device's ID if a whole
- * message was unreadable.
+ * Why this Pi last refused a value of a device. The key names one of a few slots, which are reused.
+ * `subject` is `ID.KIND`, or the device's ID if a whole message was unreadable. Version 0.8.0 has
+ * the subject as its key instead.
  */
 export const refusedValueTable = singleWriterTable({
   name: "refused-value",
   key: sensorKey,
-  record: record({ text: text(1, DIAGNOSIS_BYTES_MAX), diagnosis: diagnosisField(2) }),
+  record: record({
+    text: text(1, DIAGNOSIS_BYTES_MAX),
+    diagnosis: diagnosisField(2),
+    subject: optional(text(3, 2 * NAME_BYTES_MAX)),
+  }),
   afterRestart: () => undefined,
   isSavedSeldom: true,
 });

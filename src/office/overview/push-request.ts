@@ -12,7 +12,12 @@ import { codesOf, type Diagnosis, englishOf, withCodes } from "#base/problems/di
 import type { Kind } from "#base/readings/kind";
 import type { LineError } from "#base/readings/lines/line-error";
 import { isHarmless, type LineValue, toFailedValue } from "#base/readings/lines/parsed-line";
-import { isTooOld, type SentMeasurement, valueAndAge } from "#base/readings/measurement";
+import {
+  isTooOld,
+  type SentMeasurement,
+  sortByOwnTime,
+  valueAndAge,
+} from "#base/readings/measurement";
 import { isCalled } from "#base/text/readable-id";
 import type { Millis } from "#base/time/time";
 import { type Caller, meets } from "#feature/caller";
@@ -60,8 +65,8 @@ export class PushRequest {
   private readonly nowMs: Millis;
   private readonly used: Kind[] = [];
   private readonly failures: Failure[] = [];
-  /** The request's pairs of a sensor and a room, each of which may need a new entry. */
-  private readonly addresses = new Set<string>();
+  /** The request's pairs of a sensor and a room, for which this Pi has no entry yet. */
+  private readonly newAddresses = new Set<string>();
 
   constructor(
     private readonly context: FeatureContext,
@@ -85,12 +90,11 @@ export class PushRequest {
     // Start the sensors' drivers on this Pi, because a script can send its readings to any Pi.
     await this.context.use(sensorsFeature).pushed.open(items.map(({ sensor }) => sensor));
 
-    // Begin with the oldest values. Those of the same age keep the order of their items.
-    const parts = items.flatMap((item) =>
-      [...item.values, ...item.errors].map((part) => ({ item, part, ageMs: this.ageOf(part) })),
-    );
-    parts.sort((left, right) => right.ageMs - left.ageMs);
-    for (const { item, part } of parts) {
+    const parts = items.flatMap((item) => [
+      ...item.values.map((part) => ({ item, part, at: part.reading.at })),
+      ...item.errors.map((part) => ({ item, part, at: undefined })),
+    ]);
+    for (const { item, part } of sortByOwnTime(parts, ({ at }) => at, this.nowMs)) {
       if ("reading" in part) this.judgeValue(item, part);
       else this.refuseUnreadable(item, part);
     }
@@ -112,8 +116,10 @@ export class PushRequest {
     // creating a room, and check again once the name has been resolved to a key.
     this.checkPlace(address.room);
 
-    this.addresses.add(`${sensor} ${address.room}`);
-    orRefuse(sensors.checkSpace(this.addresses.size));
+    // A full Pi only refuses new sensors, because the others overwrite the entries that they have.
+    const isNew = !sensors.hasEntry(sensor, address.room);
+    if (isNew) this.newAddresses.add(`${sensor} ${address.room}`);
+    orRefuse(sensors.checkSpace(isNew ? this.newAddresses.size : 0));
     if (address.room === undefined || item.values.length === 0)
       return { ...item, ...address, sensor };
 
@@ -125,13 +131,6 @@ export class PushRequest {
   private checkPlace(room: string | undefined): void {
     if (room === undefined || reachesRoom(this.caller, room, this.context.replica)) return;
     throw new Refused(403, OUTSIDE_TOKEN_PLACE);
-  }
-
-  private ageOf(part: LineValue<SentReading> | LineError): Millis {
-    if (!("reading" in part)) return 0;
-
-    const measured = valueAndAge(part.reading, this.nowMs);
-    return measured.ok ? (measured.value.ageMs ?? 0) : 0;
   }
 
   private judgeValue(item: Item, { reading, doubt }: LineValue<SentReading>): void {

@@ -26,7 +26,12 @@ import { dropRefusals, noteRefusal } from "../devices/refused-values.ts";
 import type { Devices } from "../devices/served-devices.ts";
 import { hashSettings } from "../devices/settings-hash.ts";
 import { readingsIn, sampleRows } from "../devices/stored-readings.ts";
-import { deviceProblemTable, passwordTable, unreachedTable } from "../devices/tables.ts";
+import {
+  deviceProblemTable,
+  passwordTable,
+  sampleTable,
+  unreachedTable,
+} from "../devices/tables.ts";
 import { detectIsolation } from "../nodes/contact.ts";
 import { faultOfRecord } from "../nodes/fault-record.ts";
 import { settingsFeature } from "../settings/feature.ts";
@@ -319,14 +324,24 @@ export class Sensors implements Service {
     }
   }
 
-  /** Refuses if this node can't store `count` more readings, which may each need an entry. */
-  checkSpace(count: number): Result<void, WriteRefusal> {
-    const { mesh, replica, self } = this.context;
+  /** Whether this Pi has an entry for a push sensor's readings. `room` is a room's key. */
+  hasEntry(id: string, room: string | undefined): boolean {
+    const { replica, self } = this.context;
+    // Only a device without a room of its own has a separate entry for each room.
+    const hasOwnRoom = officeDevices(replica).get(id)?.room !== undefined;
+    const sensorKey = hasOwnRoom || room === undefined ? id : `${id}.${room}`;
+    return replica.get(self, sampleTable.entryKey(sensorKey)) !== undefined;
+  }
 
-    // The fraction of this node's quota of entries that would then be used.
-    const filled = (replica.state(self)?.filled ?? 0) + count / ENTRIES_PER_ORIGIN_MAX;
+  /** Refuses if this node can't store readings that need this many new entries. */
+  checkSpace(newEntries: number): Result<void, WriteRefusal> {
+    const { mesh, replica, self } = this.context;
     // A clone has the same identity as another running node, and has stopped writing.
     if (mesh.isClone) return err(explainWriteFailure("clone"));
+    if (newEntries === 0) return ok(undefined);
+
+    // The fraction of this node's quota of entries that would then be used.
+    const filled = (replica.state(self)?.filled ?? 0) + newEntries / ENTRIES_PER_ORIGIN_MAX;
     if (mesh.isFull || filled > QUOTAS.measurements) return err(explainWriteFailure("too-many"));
     return ok(undefined);
   }
