@@ -189,7 +189,8 @@ export class SerialDriver implements Sensor {
       return this.skip(reason, event.text);
     }
 
-    for (const item of splitItems(event.text)) this.handleLine(item);
+    const items = splitItems(event.text, this.deps.clock.wallMs());
+    for (const item of items) this.handleLine(item);
   }
 
   private handleLine(text: string): void {

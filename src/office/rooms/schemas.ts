@@ -111,8 +111,13 @@ const mixedItems = v.pipe(
   v.maxLength(PUSHED_ITEMS_MAX),
 );
 
+const mixedFields = described(
+  v.looseObject({ sensor: pushSchema.entries.sensor }),
+  "An invalid field only affects the values that need it.",
+);
+
 export const pushBody = v.pipe(
-  v.union([pushSchema, v.array(pushSchema), mixedItems]),
+  v.union([pushSchema, v.array(pushSchema), mixedItems, mixedFields]),
   v.examples([{ sensor: "desk", kind: "temperature", value: 21.5 }]),
 );
 

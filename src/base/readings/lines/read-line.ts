@@ -20,8 +20,8 @@ import { convertUnit } from "../convert-unit.ts";
 import { type CustomKind, plainName } from "../custom-kind.ts";
 import { isUnitOf } from "../files/heading.ts";
 import { suggestKind } from "../find-kind.ts";
-import { isAlarmKind, type Kind } from "../kind.ts";
-import { isAlarm, measurementSchema, type SentMeasurement } from "../measurement.ts";
+import { isAlarmKind, isBooleanKind, type Kind } from "../kind.ts";
+import { isAlarm, measurementSchema, type SentMeasurement, sortByOwnTime } from "../measurement.ts";
 import { isNoValue, kindOfName, readValue } from "../parse-value.ts";
 import { pickUnits, readField, readMeasurement } from "./field-value.ts";
 import { type LineField, splitLabelled, splitList, splitObject } from "./fields.ts";
@@ -75,18 +75,28 @@ const CHOSEN = { requiresUnit: false, mayBeRaw: false };
 
 /** Returns at least one result, which is a value or an explanation. It never throws. */
 export function readLine(line: string, options: LineOptions, nowWallMs: Millis): ParsedLine {
-  const items = splitItems(line).map((item) => readItem(item, options, nowWallMs));
+  const items = splitItems(line, nowWallMs).map((item) => readItem(item, options, nowWallMs));
   return { ...items[0], results: items.flatMap(({ results }) => results) };
 }
 
-/** Returns each object of a JSON list as a line of its own. Any other line stays whole. */
-export function splitItems(line: string): readonly string[] {
+/** Returns each object of a JSON list as a line of its own, oldest first. Other lines stay whole. */
+export function splitItems(line: string, nowWallMs: Millis): readonly string[] {
   const mayBeList = line.length <= LENGTH_MAX && /^\s*\[/.test(line);
   const list = mayBeList ? parseJson(repairNumbers(line)) : undefined;
   if (!Array.isArray(list)) return [line];
 
-  const objects = list.map((item) => JSON.stringify(item)).filter((item) => item.startsWith("{"));
-  return objects.length > 0 ? objects : [line];
+  const objects = list.filter((item) => JSON.stringify(item).startsWith("{"));
+  if (objects.length === 0) return [line];
+
+  const ordered = sortByOwnTime(objects, (object) => findOwnTime(object, nowWallMs), nowWallMs);
+  return ordered.map((object) => JSON.stringify(object));
+}
+
+/** Returns the time that an object gives for all its values, in `at` or under another label. */
+function findOwnTime({ at, ...fields }: Values, nowWallMs: Millis): SentMeasurement["at"] {
+  const remarks = readRemarks(splitObject(fields), [[]], nowWallMs);
+  const time = at ?? (remarks.ok ? remarks.value.at : undefined);
+  return typeof time === "string" || typeof time === "number" ? time : undefined;
 }
 
 /** Whether a name already has a meaning in a line, so that no custom measurement can have it. */
@@ -137,11 +147,47 @@ function readObject(object: Values, options: LineOptions, nowWallMs: Millis): Li
   // An object is a single reading if it has a `value`, and either it or the options name the kind.
   // In any other object, or if the user has selected fields, the keys are labels.
   const hasValue = "value" in object && options.field === undefined;
-  if (!hasValue || !("kind" in object || options.kind !== undefined)) {
-    const { sensor, room, at, simulated, ...values } = object;
-    return readFields(splitObject(values), options, { sensor, room, at, simulated }, nowWallMs);
-  }
+  const isSingle = hasValue && ("kind" in object || options.kind !== undefined);
+  const results = isSingle
+    ? readSingle(object, options, nowWallMs)
+    : readLabelled(object, options, nowWallMs);
 
+  // Unlike a kind that the user has chosen for a device, an object's own `kind` excludes nothing.
+  const hasOwnKind = "kind" in object && (isSingle || options.kind === object.kind);
+  if (!hasOwnKind || options.field !== undefined) return results;
+
+  const { kind: _kind, value: _value, unit: _unit, ...others } = object;
+  return addLabelledValues(results, others, options, nowWallMs);
+}
+
+function readLabelled(object: Values, options: LineOptions, nowWallMs: Millis): LineResults {
+  const { sensor, room, at, simulated, ...values } = object;
+  return readFields(splitObject(values), options, { sensor, room, at, simulated }, nowWallMs);
+}
+
+/**
+ * Adds the labelled values that stand beside an object's `value` or `line`. Each kind keeps one
+ * result. As with several leak probes, the sensor is wet if any of its values says so.
+ */
+export function addLabelledValues(
+  results: LineResults,
+  fields: Values,
+  { unit, measurements }: LineOptions,
+  nowWallMs: Millis,
+): LineResults {
+  const kindOf = (read: ValueResult) => (read.ok ? read.value.reading.kind : read.error.kind);
+  const kinds = results.map(kindOf);
+  const added = readLabelled(fields, { unit, measurements }, nowWallMs).filter((read) => {
+    if (read.ok && isAlarm(read.value.reading)) return true;
+    return kindOf(read) !== undefined && !kinds.includes(kindOf(read));
+  });
+
+  const addedKinds = added.map(kindOf);
+  return [...results.filter((read) => !addedKinds.includes(kindOf(read))), ...added];
+}
+
+/** Reads an object's `value`, together with the fields that describe it. */
+function readSingle(object: Values, options: LineOptions, nowWallMs: Millis): LineResults {
   const { at, ...written } = object;
 
   // The single empty path selects the remarks at the top level of the object.
@@ -152,7 +198,8 @@ function readObject(object: Values, options: LineOptions, nowWallMs: Millis): Li
     "kind" in record ? [readRecord(record, options)] : readBareValue(record, options, nowWallMs);
 
   const extras = Object.entries(object).filter(
-    ([key]) => !RECORD_KEYS.includes(key) && !isRemark(key),
+    ([key]) =>
+      !RECORD_KEYS.includes(key) && !isRemark(key) && !kindOfName(key, options.measurements),
   );
   return results.flatMap((read) => checkExtras(applyRemarks(read, remarks), extras, nowWallMs));
 }
@@ -166,17 +213,11 @@ function checkExtras(
   if (!read.ok) return [read];
 
   const { reading } = read.value;
-  const results: ValueResult[] = [read];
-  for (const [key, value] of extras) {
-    if (seemsMisspelt(key, value, reading, nowWallMs)) {
-      const refusal = refuse("line-bad-field", key, reading.kind);
-      return isAlarm(reading) ? [read, refusal] : [refusal];
-    }
+  const misspelt = extras.find(([key, value]) => seemsMisspelt(key, value, reading, nowWallMs));
+  if (misspelt === undefined) return [read];
 
-    const kind = kindOfName(key);
-    if (kind) results.push(refuse("line-unused-label", key, kind));
-  }
-  return results;
+  const refusal = refuse("line-bad-field", misspelt[0], reading.kind);
+  return isAlarm(reading) ? [read, refusal] : [refusal];
 }
 
 /** Whether an unknown field has nearly the name, or else the content, of one that is missing. */
@@ -205,13 +246,15 @@ function readBareValue(record: Values, options: LineOptions, nowWallMs: Millis):
 
 /** Reads Watercooler's own format, which defines the unit of a value that names none. */
 export function readRecord(record: Values, options: LineOptions): ValueResult {
-  const { kind: name, value, unit = null, ...sharedFields } = record;
+  const { kind: name, value, unit: writtenUnit = null, ...sharedFields } = record;
   if (typeof name !== "string") return refuse("line-bad-field", "kind");
-  if (typeof unit !== "string" && unit !== null) return refuse("line-bad-field", "unit");
   if (typeof value === "object" && value !== null) return refuse("line-bad-field", "value");
 
   const kind = kindOfName(name, options.measurements);
   if (kind === undefined) return refuseKind(name, options.measurements);
+
+  const unit = isBooleanKind(kind) ? null : writtenUnit;
+  if (typeof unit !== "string" && unit !== null) return refuse("line-bad-field", "unit");
 
   const read = readMeasurement(kind, String(value), [
     unit ?? "",
@@ -225,6 +268,8 @@ export function readRecord(record: Values, options: LineOptions): ValueResult {
  * and one unit, that unit is returned even if it doesn't suit the kind.
  */
 function findDefaultUnits(kind: Kind, options: LineOptions): readonly string[] {
+  if (isBooleanKind(kind)) return [];
+
   const units = splitList(options.unit);
   const isForThisKind = units.length === 1 && findChosenKind(options) === kind;
   return isForThisKind ? units : pickUnits(kind, units);
@@ -400,14 +445,25 @@ function listPaths(fields: readonly LineField[]): string {
   return fields.map(({ path, lastingPath = path }) => lastingPath.join(".")).join(", ");
 }
 
-/** Adds the fields that all readings of a line share, such as the time. */
-function addSharedFields(read: LineValue, sharedFields: Values): ValueResult {
-  const shared = Object.fromEntries(
-    Object.entries(sharedFields).filter(([, value]) => value !== undefined),
-  );
-  const reading = { ...read.reading, ...shared };
+/**
+ * Adds the fields that all readings of a line share, such as the time. An invalid field only costs
+ * the values that need it.
+ */
+export function addSharedFields(read: LineValue, sharedFields: Values): ValueResult {
+  const shared = Object.entries(sharedFields).filter(([, value]) => value !== undefined);
+  const reading = { ...read.reading, ...Object.fromEntries(shared) };
 
-  const { issues } = v.safeParse(measurementSchema, reading, { abortEarly: true });
-  if (issues) return refuse("line-bad-field", String(v.getDotPath(issues[0])), reading.kind);
+  const { issues = [] } = v.safeParse(measurementSchema, reading);
+  for (const field of issues.map((issue) => String(v.getDotPath(issue)))) {
+    if (needsField(reading, field)) return refuse("line-bad-field", field, reading.kind);
+    Reflect.deleteProperty(reading, field);
+  }
   return ok({ ...read, reading });
+}
+
+/** Whether a value can't be trusted if this field of its message is invalid. */
+export function needsField(reading: SentMeasurement, field: string): boolean {
+  if (field === "unit") return !isBooleanKind(reading.kind);
+  if (field === "passage") return reading.kind === "count";
+  return !isAlarm(reading);
 }

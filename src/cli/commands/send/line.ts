@@ -59,9 +59,9 @@ export function parseLine(
 
   const isAllRefused = errors.length === results.length;
   const lineError = errors.find(
-    ({ kind, code }) => kind === undefined || (isAllRefused && code === "line-bad-field"),
+    ({ kind, code }) => kind === undefined || code === "line-bad-field",
   );
-  if (lineError) return err(lineError.message);
+  if (isAllRefused && lineError) return err(lineError.message);
 
   const room = readingStart ? line.slice(0, readingStart).replace(LAST_SEPARATORS, "") : given.room;
   const clear = results.flatMap((read) => (read.ok && !read.value.doubt ? read.value.reading : []));

@@ -105,7 +105,7 @@ export class ReadingStream {
 
     lines.on("line", (raw) => {
       number += 1;
-      for (const item of splitItems(raw.trim())) enqueue(item);
+      for (const item of splitItems(raw.trim(), clock.wallMs())) enqueue(item);
     });
     lines.on("close", () => waiting.end());
     lines.on("error", ({ message }: Error) => {

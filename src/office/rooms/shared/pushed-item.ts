@@ -3,10 +3,17 @@
 
 import * as v from "valibot";
 import { type CustomKind, isListed } from "#base/readings/custom-kind";
-import type { LineError } from "#base/readings/lines/line-error";
-import type { LineValue } from "#base/readings/lines/parsed-line";
-import { readLine } from "#base/readings/lines/read-line";
+import { type LineError, lineError, refuse, refuseKind } from "#base/readings/lines/line-error";
+import type { LineResults, LineValue } from "#base/readings/lines/parsed-line";
+import {
+  addLabelledValues,
+  addSharedFields,
+  needsField,
+  readLine,
+} from "#base/readings/lines/read-line";
+import { kindOfName } from "#base/readings/parse-value";
 import { err, ok, type Result } from "#base/result";
+import type { Values } from "#base/settings/values";
 import type { Millis } from "#base/time/time";
 import { explainIssue } from "#feature/schema-issue";
 import { pushSchema, standardPush } from "../schemas.ts";
@@ -19,7 +26,20 @@ export interface PushedItem extends Pick<SentReading, "sensor" | "room"> {
   readonly errors: readonly LineError[];
 }
 
-/** Returns the values of an item. Fails if a field that all of them share is invalid. */
+type WrittenItem = v.InferOutput<typeof pushSchema>;
+
+/** These fields describe all values of an item. The others only hold or select a value. */
+const SHARED_FIELDS = ["unit", "at", "passage", "simulated"];
+/** Every value needs these fields, because they say where it belongs. */
+const addressSchema = v.object({
+  sensor: pushSchema.entries.sensor,
+  room: pushSchema.entries.room,
+});
+
+/**
+ * Returns the values of an item. An invalid field only costs the values that need it, and the item
+ * fails if that leaves none.
+ */
 export function parsePushedItem(
   input: unknown,
   nowMs: Millis,
@@ -31,24 +51,64 @@ export function parsePushedItem(
     return ok({ ...standard.output, values: [{ reading: standard.output }], errors: [] });
   }
 
-  const written = v.safeParse(pushSchema, input, { abortEarly: true });
-  if (!written.success) return err(explainIssue(written.issues[0]));
+  const { issues } = v.safeParse(pushSchema, input);
+  const address = v.safeParse(addressSchema, input);
+  if (!address.success) return err(explainIssue(issues?.[0] ?? address.issues[0]));
 
-  const { line, field, unit, ...fields } = written.output;
+  const invalid = [...new Set(issues?.map((issue) => String(v.getDotPath(issue))))];
+  const valid = Object.entries(input as Values).filter(([key]) => !invalid.includes(key));
+  const written = v.parse(pushSchema, Object.fromEntries(valid));
+
+  const values: LineValue<SentReading>[] = [];
+  const errors = invalid.map((field) => lineError("line-bad-field", field));
+  for (const read of readItem(written, nowMs, measurements)) {
+    const checked = read.ok ? checkValue(read.value, invalid) : read;
+    if (checked.ok) values.push(checked.value);
+    else errors.push(checked.error);
+  }
+  if (issues && values.length === 0) return err(explainIssue(issues[0]));
+
+  const { sensor, room } = values[0]?.reading ?? written;
+  return ok({ sensor, ...(room && { room }), values, errors });
+}
+
+function readItem(
+  { line, field, unit, ...fields }: WrittenItem,
+  nowMs: Millis,
+  measurements: readonly CustomKind[],
+): LineResults {
   const options = { kind: fields.kind, field, unit: unit ?? undefined, measurements };
-  const { results } = readLine(line ?? JSON.stringify(fields), options, nowMs);
+  if (line === undefined) return readLine(JSON.stringify(fields), options, nowMs).results;
+
+  // The labelled values of a line don't need the item's kind, so an unknown one doesn't cost them.
+  const { kind, value: _value, ...others } = fields;
+  const isUnknown = kind !== undefined && kindOfName(kind, measurements) === undefined;
+  const { results } = readLine(line, { ...options, kind: isUnknown ? undefined : kind }, nowMs);
 
   // A line's readings inherit the item's other fields, such as its room, but keep their own time.
-  const { kind: _kind, value: _value, ...commonFields } = fields;
-  const values: LineValue<SentReading>[] = [];
-  for (const { reading, doubt } of results.flatMap((read) => (read.ok ? read.value : []))) {
-    const inherited = line && { ...commonFields, ...(reading.at && { at: reading.at }) };
-    const parsed = v.safeParse(standardPush, { ...reading, ...inherited }, { abortEarly: true });
-    if (!parsed.success) return err(explainIssue(parsed.issues[0]));
-    values.push({ reading: parsed.output, doubt });
-  }
+  const { sensor, room, at, passage, simulated } = fields;
+  const inherited = results.map((read) => {
+    if (!read.ok) return read;
 
-  const { sensor, room } = values[0]?.reading ?? fields;
-  const errors = results.flatMap((read) => (read.ok ? [] : read.error));
-  return ok({ sensor, ...(room && { room }), values, errors });
+    const shared = { sensor, room, passage, simulated, at: read.value.reading.at ?? at };
+    return addSharedFields(read.value, shared);
+  });
+
+  const all = addLabelledValues(inherited, others, options, nowMs);
+  return isUnknown ? [refuseKind(kind, measurements), ...all] : all;
+}
+
+/** Validates a value that was read, and refuses it if it needs one of its item's invalid fields. */
+function checkValue(
+  { reading, doubt }: LineValue,
+  invalid: readonly string[],
+): Result<LineValue<SentReading>, LineError> {
+  const needed = invalid.find(
+    (field) => SHARED_FIELDS.includes(field) && needsField(reading, field),
+  );
+  if (needed !== undefined) return refuse("line-bad-field", needed, reading.kind);
+
+  const parsed = v.safeParse(standardPush, reading, { abortEarly: true });
+  if (parsed.success) return ok({ reading: parsed.output, doubt });
+  return refuse("line-bad-field", v.getDotPath(parsed.issues[0]) ?? "value", reading.kind);
 }

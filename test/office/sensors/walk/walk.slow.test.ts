@@ -24,6 +24,20 @@ const LEAKS_AMONG_BAD_TEXT = [
   ['{"kind":"co2","value":600,"sensor":"unknown"}', WET],
   [`[${WET},{"kind":"temperature","value":null}]`],
   ['{"kind":"leak","value":true,"att":"2025-12-01T09:00:00Z"}'],
+  ['{"kind":"temperature","value":22.4,"leak":true}'],
+  ['{"kind":"temperature","value":{},"leak":true}'],
+  ['{"kind":"temperature","leak":true}'],
+  ['{"kind":"water-sensor","leak":true}'],
+  ['{"kind":"water-sensor","value":3,"leak":true}'],
+  ['{"kind":7,"leak":true}'],
+  ['{"kind":"leak","value":false,"leak":true}'],
+  ['{"kind":"leak","value":true,"unit":5}'],
+  ['{"kind":"leak","value":true,"unit":"parsec"}'],
+  ['{"kind":"leak","value":true,"passage":"up"}'],
+  ['{"line":2,"leak":true}'],
+  ['{"line":"Temp: 22.4","leak":true}'],
+  ['{"field":2,"unit":5,"leak":true}'],
+  ['{"at":true,"simulated":"no","leak":true}'],
   ["Guru Meditation Error", WET],
 ];
 const HEATING = { temperature: 17, sensor: "ok" as const, heater: "on" as const, alerts: [] };
@@ -202,6 +216,19 @@ walk("a backlog neither ends a newer leak nor starts a heater", ["text"], async 
   );
   await lab.office.run(30 * SECOND_MS);
   await lab.expect({ temperature: 22.4, leak: true, alarms: ["leak"], heater: "off" });
+});
+
+walk("a fast clock doesn't let an earlier dry reading end a leak", ["text"], async (lab) => {
+  const wet = { leak: true, at: lab.timeBefore(-2 * MINUTE_MS) };
+  const dry = { leak: false, at: lab.timeBefore(-MINUTE_MS) };
+  for (const items of [
+    [wet, dry],
+    [dry, wet],
+    [dry, { leak: true }],
+  ]) {
+    await lab.device.sendLines?.([JSON.stringify(items)]);
+    await expectLeak(lab, items, 22.4);
+  }
 });
 
 walk("a sensor that fades and dies stops its heater within five minutes", [], async (lab) => {
