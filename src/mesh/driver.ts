@@ -549,14 +549,20 @@ export class MeshDriver {
 
   /** Checks the quota before a write, because every node would drop an entry that exceeds it. */
   private hasRoom(key: string, value: Uint8Array, durability: Durability): boolean {
-    const { self, replica, rules, counters } = this.parts;
-    const usualQuota = durability === "durable" ? QUOTAS.settings : QUOTAS.measurements;
-    const quota = rules.tables.usesReserve(key) ? QUOTAS.revocations : usualQuota;
+    const { self, replica, counters } = this.parts;
+    const quota = this.chooseQuota(key, durability);
     // Other nodes refuse an oversized value, and eventually disconnect the node that sends it.
     const isShort = value.length <= VALUE_BYTES_MAX;
     const hasRoom = isShort && replica.state(self)?.hasRoom(key, value.length, quota) !== false;
     if (!hasRoom) counters.warn("this Pi has reached its quota of entries", key);
     return hasRoom;
+  }
+
+  private chooseQuota(key: string, durability: Durability): number {
+    const { self, replica, rules } = this.parts;
+    if (rules.tables.usesReserve(key)) return QUOTAS.revocations;
+    if (rules.tables.growsWhenFull(key) && replica.get(self, key)) return QUOTAS.storedSensors;
+    return durability === "durable" ? QUOTAS.settings : QUOTAS.measurements;
   }
 
   /**

@@ -32,7 +32,7 @@ type ValueTest<V> = true | ((value: V) => boolean);
  */
 export interface SingleWriterTableDeclaration<K, V>
   extends TableDeclaration<K>,
-    Pick<Table, "usesReserve" | "kept"> {
+    Pick<Table, "usesReserve" | "growsWhenFull" | "kept"> {
   /** The binary encoding of a value, which defines its fields and their limits. */
   readonly record: Pick<RecordCodec<V>, "encode" | "decode">;
   /**
@@ -108,12 +108,14 @@ export function singleWriterTable<K, V>(
 /** A map from a Pi and a key to a value. Invalid entries are skipped when reading. */
 export class SingleWriterTable<K, V> extends KeyedTable<K> implements Table {
   readonly usesReserve: Table["usesReserve"];
+  readonly growsWhenFull: Table["growsWhenFull"];
   readonly kept: Table["kept"];
   private readonly decodeOnce: (entry: EncodedRow) => OwnRow<K, V> | undefined;
 
   constructor(private readonly declaration: SingleWriterTableDeclaration<K, V>) {
     super(declaration);
     this.usesReserve = declaration.usesReserve;
+    this.growsWhenFull = declaration.growsWhenFull;
     this.kept = declaration.kept;
 
     const cachePer = declaration.isKeptEncoded ? brieflyPer : oncePer;

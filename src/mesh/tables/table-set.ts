@@ -70,6 +70,11 @@ export class TableSet {
     return this.of(key)?.usesReserve === true;
   }
 
+  /** Whether this node can enlarge an existing entry even when its normal quota is used up. */
+  growsWhenFull(key: string): boolean {
+    return this.of(key)?.growsWhenFull === true;
+  }
+
   /** Returns the value to rewrite after a restart, or undefined to drop the key. */
   carryOver(key: string, value: Uint8Array): Uint8Array | undefined {
     const table = this.of(key);

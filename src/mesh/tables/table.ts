@@ -39,6 +39,8 @@ export interface Table {
    * revoking access depends on it.
    */
   readonly usesReserve?: boolean | undefined;
+  /** Whether a node that has used up its quota can still enlarge the entries that it has here. */
+  readonly growsWhenFull?: boolean | undefined;
   /** Whether an entry with this key can change the table's rows. */
   isChangedBy(entryKey: string): boolean;
   isValid(entry: Entry): boolean;

@@ -122,6 +122,7 @@ function isLastingState(stored: SampleRecord["readings"][number]): boolean {
  */
 export const sampleTable = singleWriterTable({
   name: "sample",
+  growsWhenFull: true,
   key: sensorKey,
   record: sampleRecord,
   afterRestart: restored,
@@ -152,6 +153,7 @@ export function countFitting(samples: readonly (SampleRecord & { sensor: string 
 /** Slowly changing values of wireless sensors. Sharing entries makes them four times cheaper. */
 export const sharedSamplesTable = singleWriterTable({
   name: "samples",
+  growsWhenFull: true,
   // The shared entries are numbered from 0 to 999.
   key: textKey((number) => /^(?:0|[1-9]\d{0,2})$/.test(number)),
   record: record({ samples: many(nested(1, sharedSample), SHARING_MAX) }),

@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { ENTRIES_PER_ORIGIN_MAX, QUOTAS } from "#mesh/protocol/replica/origin-limits";
+import type { AlertDocument } from "#office/alerts/schemas";
 import { noteRefusal, REFUSAL_SLOTS } from "#office/devices/refused-values";
 import type { DeviceDocument } from "#office/devices/schemas";
 import { unreachedTable } from "#office/devices/tables";
@@ -38,7 +40,7 @@ function refuseMany({ context }: MemoryPi): void {
 }
 
 test("a full Pi hears the sensors that it stores, and only refuses new ones", async (context) => {
-  const { pi } = await startPi(context);
+  const { office, pi } = await startPi(context);
   await pi.call("POST /v1/readings", { sensor: "floor", leak: false });
   addEntries(pi, Infinity);
 
@@ -51,6 +53,25 @@ test("a full Pi hears the sensors that it stores, and only refuses new ones", as
 
   const { readings } = await pi.call<RoomDocument>("GET /v1/rooms/lab");
   assert.deepEqual([readings.leak?.value, readings.temperature?.value], [true, 21]);
+
+  await office.run(15 * SECOND_MS);
+  const alerts = await pi.call<AlertDocument[]>("GET /v1/alerts?room=lab");
+  assert.ok(alerts.some(({ severity }) => severity === "critical"));
+});
+
+test("a stored sensor is heard when large entries have filled the Pi", async (context) => {
+  const { pi } = await startPi(context);
+  await pi.call("POST /v1/readings", { sensor: "floor", temperature: 21 });
+  let count = 0;
+  for (const bytes of [4_000, 1]) {
+    const value = new Uint8Array(bytes);
+    while (pi.context.mesh.write(`filler/${count}`, value, "durable").ok) count += 1;
+  }
+  assert.ok(countEntries(pi) < QUOTAS.settings * ENTRIES_PER_ORIGIN_MAX);
+
+  await pi.call("POST /v1/readings", { sensor: "floor", leak: true });
+  const { readings } = await pi.call<RoomDocument>("GET /v1/rooms/lab");
+  assert.equal(readings.leak?.value, true);
 });
 
 test("refusals reuse a fixed number of entries", async (context) => {

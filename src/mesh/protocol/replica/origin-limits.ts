@@ -16,9 +16,15 @@ export const ORIGIN_BYTES_MAX = 2 * 1024 * 1024;
 /**
  * The fraction of these limits up to which a node can write each kind of data. Measurements can't
  * use up the space for settings, and settings can't use up the space for revocations, so even a
- * full node can still revoke access.
+ * full node can still revoke access. The entries of sensors that a node already stores may grow a
+ * little further than settings, so that a full node still hears those sensors.
  */
-export const QUOTAS = { measurements: 0.75, settings: 0.97, revocations: 1 } as const;
+export const QUOTAS = {
+  measurements: 0.75,
+  settings: 0.97,
+  storedSensors: 0.98,
+  revocations: 1,
+} as const;
 
 export function bytesOf({ body, signature }: Entry): number {
   return body.length + signature.length;
