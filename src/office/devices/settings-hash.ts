@@ -8,6 +8,7 @@
 import { getOrCreate } from "#base/maps";
 import { oncePer } from "#base/once-per";
 import { isAlarmKind, type Kind } from "#base/readings/kind";
+import { pickUnits } from "#base/readings/lines/field-value";
 import { splitList } from "#base/readings/lines/fields";
 import { readLabel } from "#base/readings/lines/label";
 import { isState } from "#base/readings/validity";
@@ -49,7 +50,6 @@ const DEVICE_SETTINGS = [
   "path",
   "topic",
   "discovery_id",
-  "kind",
 ];
 
 const knownHashes = oncePer((_: SensorConfig) => new Map<Kind, number>());
@@ -96,9 +96,11 @@ function pickSettings(config: SensorConfig, kind: Kind): Values {
     ...Object.fromEntries(DEVICE_SETTINGS.map((name) => [name, settings[name]])),
     // A network device is still the same device when its IP address changes.
     address: settings.mac ?? settings.address,
+    // A sensor may only say "wet" once, so stating the kind that it already reads must keep that.
+    kind: isAlarmKind(kind) && settings.kind === kind ? undefined : settings.kind,
     fields: pickFields(settings, kind),
     chosenChannel: mappingOf(settings.channels)[kind],
-    unit: isState(kind) ? undefined : settings.unit,
+    units: isState(kind) ? [] : pickUnits(kind, splitList(settings.unit as string | undefined)),
     filters: config.filters[kind]?.filter(isCalibration) ?? [],
     isLeftOut: config.leftOut?.includes(kind) ?? false,
   };
@@ -108,7 +110,12 @@ function pickSettings(config: SensorConfig, kind: Kind): Values {
 function pickFields(settings: Values, kind: Kind): readonly string[] | undefined {
   if (typeof settings.field !== "string") return undefined;
 
-  const mayHaveKind = (field: string) =>
-    settings.kind !== undefined || (readLabel(field.split(".").slice(-1))?.kind ?? kind) === kind;
-  return splitList(settings.field.toLowerCase()).filter(mayHaveKind).sort();
+  const findKind = (field: string) => readLabel(field.split(".").slice(-1))?.kind;
+  const fields = splitList(settings.field.toLowerCase()).filter(
+    (field) => settings.kind !== undefined || (findKind(field) ?? kind) === kind,
+  );
+
+  // The "wet" of any leak probe is real, so it doesn't matter which probes are chosen.
+  const areProbes = fields.length > 0 && fields.every((field) => findKind(field) === kind);
+  return isAlarmKind(kind) && areProbes ? undefined : fields.sort();
 }

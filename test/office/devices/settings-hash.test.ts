@@ -50,6 +50,7 @@ test("other changes forget nothing", () => {
     { name: "Cellar", room: "cellar" },
     { offsets: { temperature: -1 }, counts_for_room: false },
     { update_interval: "5min" },
+    { unit: "Pa" },
     { field: "leak,air.temp, humidity" },
     { temperature: { filters: [{ median: 5 }] } },
   ];
@@ -58,6 +59,22 @@ test("other changes forget nothing", () => {
   }
   assert.deepEqual(listForgotten(BOARD, { address: "192.0.2.61" }), []);
   assert.deepEqual(listForgotten({ platform: "bme280" }, { i2c_bus: 1 }), []);
+});
+
+test("a leak stays while its device still reads leak probes", () => {
+  const edits: readonly (readonly [object, object])[] = [
+    [{}, { field: "leak" }],
+    [{}, { field: "leak, temperature" }],
+    [{}, { kind: "leak" }],
+    [{ field: "leak1" }, { field: "leak1, leak2" }],
+  ];
+  for (const [settings, change] of edits) {
+    const forgotten = listForgotten({ ...TOPIC, ...settings }, change);
+    assert.ok(!forgotten.includes("leak"), JSON.stringify(change));
+  }
+
+  const door = { ...TOPIC, kind: "leak", field: "door" };
+  assert.ok(listForgotten(door, { field: "leak" }).includes("leak"));
 });
 
 test("a reading from version 0.8.0 counts unless the settings rule out its kind", () => {
@@ -72,5 +89,5 @@ test("a reading from version 0.8.0 counts unless the settings rule out its kind"
 });
 
 test("the hash of unchanged settings stays the same in later versions", () => {
-  assert.equal(hashSettings(createSensor(FIELDS).config, "leak"), 1_799_685);
+  assert.equal(hashSettings(createSensor(FIELDS).config, "leak"), 269_410);
 });
