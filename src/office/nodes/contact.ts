@@ -103,6 +103,9 @@ export function backlogUntilMs(replica: Replica, self: NodeId, nowMs: Millis, id
   return (memoryOf(replica).sinceMs.get(id) ?? Infinity) + SILENT_MS;
 }
 
+/** How much two clocks may differ although both are right. */
+const SKEW_MS_MAX = 2 * SECOND_MS;
+
 /**
  * Returns when something in an entry happened. We normally go by the entry's arrival (`seenMs`),
  * which needs no clock. A late entry would look new that way, so it is dated by its timestamp, which
@@ -113,7 +116,7 @@ export function dateEvent(
   times: { readonly seenMs: Millis; readonly stampedMs: Millis; readonly backlogUntilMs: Millis },
 ): Millis {
   // A small difference is more likely to come from the clocks than from a wait.
-  const hasWaited = heardMs <= times.backlogUntilMs && times.stampedMs < times.seenMs - SILENT_MS;
+  const hasWaited = heardMs <= times.backlogUntilMs && times.stampedMs < times.seenMs - SKEW_MS_MAX;
   return hasWaited ? times.stampedMs : times.seenMs;
 }
 
