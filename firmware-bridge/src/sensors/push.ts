@@ -1,7 +1,7 @@
 // The `push` platform, for sensors whose readings another program sends through the API.
 
 import type { Diagnosis } from "#base/problems/diagnosis";
-import type { Kind } from "#base/readings/kind";
+import { isAlarmKind, type Kind } from "#base/readings/kind";
 import {
   PASSING_COUNT_MAX,
   type Passage,
@@ -81,7 +81,7 @@ export class PushSensor extends FilteredSensor {
       ...toReading(this.config, { sensor, kind, value, ...(room && { room }) }),
       simulated,
     };
-    if (passage !== undefined) return this.countPassage(reading, passage);
+    if (passage !== undefined && !isAlarmKind(kind)) return this.countPassage(reading, passage);
 
     // For an impossible value, a script needs advice about its unit rather than its wiring.
     const corrected = calibrated(this.config.filters[kind] ?? [], value);

@@ -5,6 +5,7 @@
 import { codesOf, type Diagnosis, englishOf } from "#base/problems/diagnosis";
 import type { Fault } from "#base/problems/fault";
 import type { Kind } from "#base/readings/kind";
+import { needsField } from "#base/readings/lines/read-line";
 import type { Passage } from "#base/readings/passage";
 import type { Reading } from "#base/readings/reading";
 import { err, ok, type Result } from "#base/result";
@@ -159,10 +160,12 @@ export class Sensors implements Service {
       return refuse(`The sensor "${id}" isn't working. Open the Devices page to find out why.`);
     }
 
-    // Only a device without a room of its own can report for other rooms.
+    // Only a device without a room of its own can report for other rooms. A "wet" doesn't need its
+    // room, so it still counts after the device has been moved.
     const deviceRoom = officeDevices(this.context.replica).get(id)?.room;
-    const otherRoom = room === deviceRoom ? undefined : room;
-    if (deviceRoom !== undefined && otherRoom !== undefined) {
+    const otherRoom = deviceRoom === undefined ? room : undefined;
+    const isMisplaced = deviceRoom !== undefined && room !== undefined && room !== deviceRoom;
+    if (isMisplaced && needsField(value, "room")) {
       return refuse(
         `This device belongs to the room "${deviceRoom}". ` +
           "Leave out the room, or move the device first.",

@@ -62,6 +62,15 @@ test("a device that is assigned to a room refuses readings for other rooms", asy
   assert.equal((await readings())[0]?.channel, "temperature");
 });
 
+test("a script's leak counts after its device has been moved to another room", async (context) => {
+  const { push, readings } = await lab(context, { room: "hall" });
+  await push({ kind: "leak", value: true, room: "lab" });
+  await assert.rejects(push({ kind: "leak", value: false, room: "lab" }), /belongs to the room/);
+
+  const shown = (await readings()).map(({ room, value }) => [room, value]);
+  assert.deepEqual(shown, [["hall", true]]);
+});
+
 test("a reading that would exceed a limit is refused, and the device reports that", async (context) => {
   const { push, readings, problem } = await lab(context);
   const rooms = Array.from({ length: 65 }, (_, index) => ({ value: 20, room: `room-${index}` }));

@@ -21,6 +21,8 @@ const ITEMS: readonly (readonly [object, object])[] = [
   [{ passage: "up", kind: "count", value: 1 }, {}],
   [{ at: true, temperature: 21, leak: true }, { leak: true }],
   [{ at: true, leak: false }, {}],
+  [{ room: null, temperature: 21, leak: true }, { leak: true }],
+  [{ room: 5, leak: false }, {}],
   [{ kind: "co2", line: "CO2: 600, Temp: 21" }, { co2: 600 }],
 ];
 

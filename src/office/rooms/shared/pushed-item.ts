@@ -29,12 +29,9 @@ export interface PushedItem extends Pick<SentReading, "sensor" | "room"> {
 type WrittenItem = v.InferOutput<typeof pushSchema>;
 
 /** These fields describe all values of an item. The others only hold or select a value. */
-const SHARED_FIELDS = ["unit", "at", "passage", "simulated"];
-/** Every value needs these fields, because they say where it belongs. */
-const addressSchema = v.object({
-  sensor: pushSchema.entries.sensor,
-  room: pushSchema.entries.room,
-});
+const SHARED_FIELDS = ["room", "unit", "at", "passage", "simulated"];
+/** Every value needs its sensor. */
+const addressSchema = v.object({ sensor: pushSchema.entries.sensor });
 
 /**
  * Returns the values of an item. An invalid field only costs the values that need it, and the item

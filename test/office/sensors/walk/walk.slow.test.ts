@@ -34,6 +34,7 @@ const LEAKS_AMONG_BAD_TEXT = [
   ['{"kind":"leak","value":true,"unit":5}'],
   ['{"kind":"leak","value":true,"unit":"parsec"}'],
   ['{"kind":"leak","value":true,"passage":"up"}'],
+  ['{"kind":"leak","value":true,"passage":"in"}'],
   ['{"line":2,"leak":true}'],
   ['{"line":"Temp: 22.4","leak":true}'],
   ['{"field":2,"unit":5,"leak":true}'],
