@@ -144,7 +144,10 @@ export class DayCache {
 
     const update = await this.chooseStart(own, span);
     const { saved, basis, isSettled } = update;
-    const { rooms, corrected, computedCount } = await this.updateRooms(update, onProgress);
+    const updated = await this.updateRooms(update, onProgress);
+    if (updated === undefined) return this.update(span, onProgress);
+
+    const { rooms, corrected, computedCount } = updated;
     const measured = new Map([...rooms, ...corrected]);
     const filledBefore = new Map(saved?.filled);
     const filled = await this.addImports(measured, filledBefore, span);
@@ -196,7 +199,8 @@ export class DayCache {
 
   /**
    * Computes all rooms of a new day, or else those whose inputs have changed. `rooms` is to be
-   * saved. `corrected` is not, and holds old summaries with changed exclusions applied.
+   * saved. `corrected` is not, and holds old summaries with changed exclusions applied. Returns
+   * undefined if the history has lost detail in the meantime, as it does when the card is full.
    */
   private async updateRooms(update: DayUpdate, onProgress: (share: number) => void) {
     const { span, saved, basis, improvedPis, isFromPeer } = update;
@@ -217,6 +221,8 @@ export class DayCache {
       const hash = this.hashSettings(terms, roomSeries, span);
       const excluded = exclusionsOfDay(days.charts, roomSeries, span);
       const sources = { charts: days.charts, room, series: roomSeries, terms, span, zone };
+      const lacksDetail = () =>
+        pis.some((pi) => days.storedQuality(pi, dayMs) < (qualities.get(pi) ?? 0));
 
       if (saved !== undefined) {
         const savedRoomDay = rooms.get(room);
@@ -228,7 +234,7 @@ export class DayCache {
         if (!isOutdated && !pis.some((pi) => improvedPis.has(pi))) continue;
 
         // If the minutes are gone, keep the saved summary, and only apply the changed exclusions.
-        if (pis.some((pi) => days.storedQuality(pi, dayMs) < (qualities.get(pi) ?? 0))) {
+        if (lacksDetail()) {
           if (savedRoomDay === undefined || changed.length === 0) continue;
           await this.giveWay();
           corrected.set(room, correctDay(savedRoomDay, await roomDay(sources), changed, dayMs));
@@ -238,6 +244,8 @@ export class DayCache {
 
       await this.giveWay();
       rooms.set(room, { ...(await roomDay(sources)), terms: hash, excluded, limits: terms.limits });
+      if (lacksDetail()) return undefined;
+
       computedCount += 1;
       onProgress(index / series.length);
     }

@@ -3,6 +3,7 @@ import test from "node:test";
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { historyFeature } from "#office/history/feature";
 import { SLICE_MS_MAX } from "#office/history/slices";
+import { withoutVersions } from "#office/report/day-basis";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { reportOf } from "./ask-report.ts";
 
@@ -64,8 +65,9 @@ test("a new Pi copies the summaries of old days before anyone asks for their rep
   hall.host.parts.clock.step(lab.context.clock.wallMs() - hall.context.clock.wallMs());
   await office.run(2 * MINUTE_MS);
 
-  const mondayOn = (pi: typeof lab) => pi.use(historyFeature).days.saved(Date.UTC(2026, 0, 5));
-  assert.deepEqual(JSON.parse(mondayOn(hall) ?? ""), JSON.parse(mondayOn(lab) ?? ""));
+  const mondayOn = (pi: typeof lab) =>
+    JSON.parse(pi.use(historyFeature).days.saved(Date.UTC(2026, 0, 5)) ?? "");
+  assert.deepEqual(mondayOn(hall), withoutVersions(mondayOn(lab)));
 });
 
 test("a Pi lets other work run while it looks for old days, even if there are none", async (t) => {
