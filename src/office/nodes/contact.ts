@@ -91,6 +91,12 @@ export function unprovenNodes(replica: Replica, self: NodeId, nowMs: Millis): re
 }
 
 /**
+ * How long a backlog takes to arrive. This is kept short, because a wrong clock that hasn't been
+ * reported yet makes a new entry look old during this time.
+ */
+const CATCH_UP_MS = 5 * SECOND_MS;
+
+/**
  * Returns the time until which a Pi's entries may arrive late, having waited on the way or on an SD
  * card. That is so until shortly after the contact began. It is -Infinity if that Pi's clock or ours
  * is wrong, because the timestamp of a late entry would then tell us nothing.
@@ -100,7 +106,7 @@ export function backlogUntilMs(replica: Replica, self: NodeId, nowMs: Millis, id
   if (wrongClocks.includes(id) || wrongClocks.includes(self)) return -Infinity;
 
   reachedNodes(replica, self, nowMs);
-  return (memoryOf(replica).sinceMs.get(id) ?? Infinity) + SILENT_MS;
+  return (memoryOf(replica).sinceMs.get(id) ?? Infinity) + CATCH_UP_MS;
 }
 
 /** How much two clocks may differ although both are right. */
