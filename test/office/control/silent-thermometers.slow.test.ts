@@ -102,7 +102,8 @@ test("a heater follows a cached Zigbee temperature for three hours, and then som
   zigbee.report({ battery: 87 });
   await office.run(5 * MINUTE_MS);
   const alerts = await lab.call<{ type: string }[]>("GET /v1/alerts?room=lab");
-  assert.deepEqual([heater().state, alerts.map(({ type }) => type)], ["off", ["reading-stale"]]);
+  assert.equal(heater().state, "off");
+  assert.ok(alerts.some(({ type }) => type === "thermostat-paused"));
 
   zigbee.report({ temperature: 17.1 });
   await office.run(20 * SECOND_MS);

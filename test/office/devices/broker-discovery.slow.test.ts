@@ -105,7 +105,7 @@ test("a room uses the channel that someone has chosen, and a missing channel is 
   assert.deepEqual(await afterMessage(), ["external_temperature", 4, "ok"]);
   assert.deepEqual(await look(), [], "it is not new again");
   await choose("gone");
-  assert.deepEqual(await afterMessage(), [null, "old", "failing"]);
+  assert.deepEqual(await afterMessage(), [null, undefined, "failing"]);
 });
 
 test("only 64 of 500 discovered devices are listed at a time, and the Pi reports the limit", async (context) => {

@@ -108,10 +108,10 @@ async function everyWay(
   });
   await office.run(20 * SECOND_MS);
 
-  const assertForAll = (expected: unknown, actualOf: (id: string) => unknown) =>
+  const assertForAll = (expectedOf: (id: string) => unknown, actualOf: (id: string) => unknown) =>
     assert.deepEqual(
       ways.map(({ id }) => `${id}: ${actualOf(id)}`),
-      ways.map(({ id }) => `${id}: ${expected}`),
+      ways.map(({ id }) => `${id}: ${expectedOf(id)}`),
     );
 
   return {
@@ -128,20 +128,26 @@ async function everyWay(
       current = undefined;
     },
     /** Checks that all sensors have this state, and that their readings and alerts agree. */
-    async assertState(state: DeviceDocument["state"]) {
+    async assertState(state: DeviceDocument["state"], sleepingState = state) {
       const devices = await pi.call<DeviceDocument[]>("GET /v1/devices");
       const readings = await pi.call<ReadingDocument[]>("GET /v1/readings");
       const alerts = await pi.call<Problem[]>("GET /v1/alerts");
-      assertForAll(state, (id) => devices.find((device) => device.id === id)?.state);
-      assertForAll(state === "ok", (id) =>
-        readings.some(({ device, stale }) => device === id && !stale),
+      const expectedOf = (id: string) => (id.startsWith("bluetooth") ? sleepingState : state);
+      assertForAll(expectedOf, (id) => devices.find((device) => device.id === id)?.state);
+      assertForAll(
+        () => state === "ok",
+        (id) => readings.some(({ device, stale }) => device === id && !stale),
       );
-      assertForAll(state === "failing", (id) => alerts.some(({ room }) => room === id));
+      assertForAll(
+        (id) => expectedOf(id) === "failing",
+        (id) => alerts.some(({ room }) => room === id),
+      );
     },
     async assertAlarm() {
       const alerts = await pi.call<Problem[]>("GET /v1/alerts");
-      assertForAll(true, (id) =>
-        alerts.some(({ room, severity }) => room === id && severity === "critical"),
+      assertForAll(
+        () => true,
+        (id) => alerts.some(({ room, severity }) => room === id && severity === "critical"),
       );
     },
   };
@@ -170,7 +176,8 @@ test("a sensor that has paused for 100 minutes is trusted for 3 hours, even afte
   await assertState("ok");
 
   await office.run(10 * MINUTE_MS);
-  await assertState("stale");
+  // The Bluetooth sensor is known to sleep until something changes, so its silence is no fault.
+  await assertState("failing", "stale");
 });
 
 for (const ageMs of [0, HOUR_MS]) {

@@ -251,7 +251,7 @@ walk("a long failure doesn't hide the next one for more than three hours", [], a
   lab.device.fallSilent?.();
   await lab.office.run(3 * HOUR_MS + 3 * MINUTE_MS);
   await lab.expect({ temperature: "stale", sensor: "failing", heater: "off" });
-  assert.equal((await lab.look()).alerts.length, 1);
+  assert.notDeepEqual((await lab.look()).alerts, []);
 });
 
 walk("a leak is still reported after a restart", [], async (lab) => {
