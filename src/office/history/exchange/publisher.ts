@@ -16,7 +16,7 @@ import type { Replica } from "#mesh/protocol/replica/replica";
 import type { WriteContext } from "#mesh/tables/table";
 import type { HashedSpan } from "../storage/file-port.ts";
 import type { Retention } from "../storage/retention.ts";
-import { PLANS, type SpanId, TIERS, type Tier } from "../storage/tiers.ts";
+import { PLANS, type SpanId, spanStart, TIERS, type Tier } from "../storage/tiers.ts";
 import {
   historyTable,
   lastHistoryTable,
@@ -144,15 +144,16 @@ export class Publisher {
     for (const [tier, added] of groupBy(own, ({ tier }) => tier)) {
       const all = [...this.publishedBy(context.self, tier), ...added.map(toClosedSpan)];
       const closed = new Map(all.map((span) => [span.startMs, span]));
-      this.publishPages(tier, closed.values());
+      this.publishPages(tier, [...closed.values()]);
       historyTable.set(context, tier, toPublished(tier, closed.values()));
     }
   }
 
   /** Publishes the spans that the retention keeps, but that are too old for `historyTable`. */
-  private publishPages(tier: Tier, spans: Iterable<ClosedSpan>): void {
+  private publishPages(tier: Tier, spans: readonly ClosedSpan[]): void {
     const { context } = this;
-    const kept = toPublished(tier, spans, this.countKept(tier)).closed;
+    const count = Math.max(this.countKept(tier), this.countWithParts(tier, spans));
+    const kept = toPublished(tier, spans, count).closed;
     const older = kept.slice(0, -PUBLISHED_MAX[tier]);
     const pages = new Map(groupBy(older, ({ index }) => Math.floor(index / SPANS_MAX)));
 
@@ -165,6 +166,20 @@ export class Publisher {
     for (const [page, closed] of pages) {
       olderHistoryTable.set(context, { tier, page, node: context.self }, { closed });
     }
+  }
+
+  /**
+   * Counts our roll-ups that are kept because their parts are. If they weren't published, a node that
+   * only gets the remaining parts would make a poorer roll-up, and never find out.
+   */
+  private countWithParts(tier: Tier, spans: readonly ClosedSpan[]): number {
+    const finer = PLANS[tier].from;
+    if (finer === undefined) return 0;
+
+    const [oldest] = this.publishedBy(this.context.self, finer).slice(-this.countKept(finer));
+    if (oldest === undefined) return 0;
+
+    return spans.filter(({ startMs }) => startMs >= spanStart(tier, oldest.startMs)).length;
   }
 
   private listPages(node: NodeId, tier: Tier) {
