@@ -23,7 +23,7 @@ import type { ReadingView } from "./views.ts";
 export const roomOperations: readonly Operation<Rooms>[] = [
   operation({
     at: "GET /v1/readings",
-    summary: "List the latest readings of all sensors, newest first",
+    summary: "List the latest readings of all sensors",
     query: v.strictObject({
       ...placeParameters,
       kind: optionalField(kindParameter, "Only include readings of this kind."),
