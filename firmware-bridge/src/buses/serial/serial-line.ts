@@ -2,6 +2,7 @@
 // `TextLines` splits the bytes into lines, and `readSerialLine` turns each line into readings.
 
 import { fromUtf8 } from "#base/bytes/bytes";
+import { isAlarmKind } from "#base/readings/kind";
 import { type CurrentReading, readCurrentLine } from "#base/readings/lines/current";
 import { type LineError, lineError } from "#base/readings/lines/line-error";
 import type { HasDelivered } from "#base/readings/lines/parsed-line";
@@ -61,7 +62,8 @@ export function readSerialLine(
     // A door counter sends "in" or "out" as `passage`, and the number of people as the value.
     const { kind, passage } = reading.written;
     const people = passage && kind === "count" ? passageCounts(passage, reading.value) : undefined;
-    if (passage && !people) errors.push(lineError("line-bad-field", "passage"));
+    if (passage && !people && !isAlarmKind(kind))
+      errors.push(lineError("line-bad-field", "passage"));
     else readings.push({ ...reading, sensor, people });
   }
   return { type: "readings", sensor, readings, errors };
