@@ -24,7 +24,8 @@ import { MONDAY_MS } from "./time.ts";
 const LOOSE = diagnose("w1-none").text;
 const STUCK = sentenceOf("sensor-stuck", { kind: "temperature", value: 18.5, stuck_s: 86_400 });
 const LOW = sentenceOf("battery-low", { percent: 10 });
-const SILENT = sentenceOf("sensor-silent", { silent_s: 900 });
+/** The sensor gets its update interval of 30 minutes, and the allowance for a late reading. */
+const SILENT = sentenceOf("sensor-silent", { silent_s: 1_910 });
 const PI_OFFLINE = sentenceOf("pi-offline");
 const WITHOUT_PI = sentenceOf("device-without-pi");
 const WORKING = textPattern("alert-messages", "working");
