@@ -137,7 +137,11 @@ function listOwed(office: PlayedOffice): Reading[] {
   const shown = new Set(office.members.flatMap((member) => [...member.shown.keys()]));
   const deleted = new Set([...office.deletedImports].flatMap((id) => office.imports.get(id) ?? []));
   // A clock that was ahead leaves an hour in the future, which isn't exchanged until it has ended.
-  return [...shown].filter(isNotIn(deleted)).filter(({ atMs }) => atMs <= office.nowMs());
+  const isPast = ({ atMs }: Reading) => atMs <= office.nowMs();
+  // While a clock is years behind, its readings share one timestamp, and a merge keeps one of them.
+  const hasOwnTime = ({ sensor, atMs }: Reading) =>
+    office.ledger.inHour(sensor, atMs).filter((other) => other.atMs === atMs).length === 1;
+  return [...shown].filter(isNotIn(deleted)).filter(isPast).filter(hasOwnTime);
 }
 
 /** A Pi whose card was full has deleted readings, and must not fetch them again. */
