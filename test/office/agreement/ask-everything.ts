@@ -6,8 +6,8 @@ import { Refused } from "#feature/operation";
 import type { MemoryOffice, MemoryPi } from "../../support/memory-office.ts";
 
 /**
- * What is meant to differ between Pis, and why. An item is an operation's path, optionally followed
- * by the name of one of its answer's fields.
+ * The answers that are meant to differ between Pis, each with its reason. An item is an operation's
+ * path, optionally followed by the name of one of its answer's fields.
  */
 export const MEANT_TO_DIFFER: Readonly<Record<string, string>> = {
   "/v1/mesh": "It describes the asked Pi's own connections.",
@@ -154,7 +154,8 @@ function* findDifferences(
     }
   } else if (left === right || isSameTime(left, right, path.at(-1) ?? "")) return;
 
-  const [expected, actual] = [left, right].map((value) => JSON.stringify(value)?.slice(0, 300));
+  const expected = JSON.stringify(left)?.slice(0, 300);
+  const actual = JSON.stringify(right)?.slice(0, 300);
   yield { path, both: `${actual} instead of ${expected}` };
 }
 

@@ -327,7 +327,7 @@ interface SerialPort {
   readonly path: string;
   /** All paths of the port. */
   readonly names: readonly string[];
-  /** What the USB device calls itself, which lets people tell a board from a Zigbee stick. */
+  /** The USB device's product name, which lets people tell a board from a Zigbee stick. */
   readonly product: string | undefined;
 }
 

@@ -90,7 +90,7 @@ export class GiveBack {
     const heads = segmentServer.heads(span);
     const hash = segmentServer.manifestHash(span, heads);
 
-    // What a full card has left of a span must not replace the published version.
+    // A span that a full card has partly deleted must not replace the published version.
     const isSettled =
       span.hash === undefined
         ? heads.length === 0

@@ -12,7 +12,7 @@ import type { MemoryPi } from "../../../support/memory-office.ts";
 import { TrustedOffice } from "../../../trust/trusted-office.ts";
 import { Ledger, type Reading } from "./ledger.ts";
 
-/** What was on a Pi's card at an earlier time. */
+/** An earlier copy of a Pi's card. */
 interface CardCopy {
   readonly dataDir: string;
   /** A folder with the history as a backup contains it. */
@@ -20,7 +20,7 @@ interface CardCopy {
   readonly disk: MemoryPi["host"]["disk"];
 }
 
-/** What a Pi has shown of a reading. */
+/** Records when, and in which tiers, a Pi has shown a reading. */
 interface Sighting {
   /** When the Pi first showed the reading, on the simulator's clock. */
   readonly sinceMs: Millis;
