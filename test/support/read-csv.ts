@@ -1,3 +1,4 @@
+import { parse } from "csv-parse/sync";
 import type { Corrections } from "#base/readings/files/corrections";
 import { readCsv } from "#base/readings/files/csv";
 import { skippedText } from "#base/readings/files/reasons";
@@ -28,4 +29,9 @@ export async function readCsvText(
     explanation,
     warnings: explanation.skipped.map((one) => skippedText(one, "en")),
   };
+}
+
+/** Returns the rows of an exported file, each with its cells by their headings. */
+export function readCsvRows(text: string): Record<string, string>[] {
+  return parse(text, { bom: true, columns: true });
 }

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import test, { type TestContext } from "node:test";
@@ -14,7 +15,9 @@ import {
   waitForCatchUp,
   writeYears,
 } from "../office/history/generated-year.ts";
+import { folder, run } from "../support/cli-harness.ts";
 import { NodeProcess } from "../support/node-process.ts";
+import { readCsvRows } from "../support/read-csv.ts";
 import { RealOffice } from "../support/real-office.ts";
 import { until } from "../support/until.ts";
 import { HeatedRooms } from "./upgrade/heated-rooms.ts";
@@ -94,6 +97,71 @@ test("a mesh is upgraded from an older version one node at a time, and can go ba
   // Going back to the older version loses nothing.
   await restartWith(0, OLDER);
   assert.equal((await nodes[0]?.get<{ readonly value: number }>(target))?.value, 21);
+});
+
+test("measurements keep their history, rule and senders in an upgrade, and in a restored backup", {
+  skip,
+}, async (t) => {
+  const { nodes, restartWith } = await startOlderOffice(t, 2);
+  const pi = (index: number) => nodes[index] ?? assert.fail("There is no such Pi.");
+  const send = (index: number, tank_level: number) =>
+    pi(index).send("POST", "/v1/readings", { sensor: "box", tank_level });
+  const readLevels = async (index: number) => {
+    const { stdout } = await pi(index).cli(
+      "history",
+      "pi-0",
+      "tank level",
+      "--csv",
+      "--step",
+      "1s",
+    );
+    const levels = readCsvRows(stdout).map(({ min }) => Number(min));
+    return [...new Set(levels)].filter((level) => level < 100);
+  };
+  const checkRule = async (index: number, level: number) => {
+    const hasAlert = async () => /Refill the tank/.test(await pi(index).text("/v1/alerts"));
+    await send(0, level);
+    await until("the rule fires", hasAlert, STEP_MS_MAX);
+    await until("the history has the level", async () => (await readLevels(index)).includes(level));
+    await send(0, 900);
+    await until("the alert ends", async () => !(await hasAlert()), STEP_MS_MAX);
+  };
+
+  await pi(0).setOffice({
+    office: { measurements: ["Tank level (L)"] },
+    rules: {
+      low: { kind: "tank level", below: 100, say: "Refill the tank.", severity: "warning" },
+    },
+  });
+  await checkRule(1, 10);
+  const backup = join(folder(t), "pi-0.backup");
+  await pi(0).end("SIGTERM");
+  execFileSync(process.execPath, [OLD_PROGRAM, "backup", backup, "--data", pi(0).plan.data]);
+  await restartWith(0, OLDER);
+
+  // The Pi that hasn't been updated adds another measurement.
+  await restartWith(1, []);
+  await pi(0).setOffice({ office: { measurements: ["Tank level (L)", "Gas (m³)"] } });
+  await checkRule(1, 20);
+  await checkRule(0, 30);
+
+  await restartWith(0, []);
+  await pi(1).setOffice({ measurements: { "Tank level": { name: "Cistern" } } });
+  await checkRule(1, 40);
+  for (const index of nodes.keys()) {
+    assert.deepEqual(await readLevels(index), [10, 20, 30, 40]);
+    assert.match(await pi(index).text("/v1/access"), /"name":"Gas".*"name":"Cistern"/);
+    assert.doesNotMatch(await pi(index).text("/v1/alerts"), /settings-refused|conflict/);
+  }
+
+  // The backup is all that is left of the office.
+  for (const node of nodes) await node.end("SIGTERM");
+  const restored = await run(["backup", "restore", backup, "--force", "--data", pi(0).plan.data]);
+  assert.equal(restored.code, 0, restored.stderr);
+  nodes[0] = new NodeProcess(pi(0).plan);
+  await pi(0).up();
+  await checkRule(0, 50);
+  assert.deepEqual(await readLevels(0), [10, 50]);
 });
 
 test("five Pis still export the same year of history after each step of an upgrade", {

@@ -28,12 +28,13 @@ export type MistakeType =
   | "proxy-address"
   | "host-name"
   | "origin"
-  | `measurement-${"name" | "unit" | "length"}`
+  | "measurement-name"
   | "rule-for-thermostat"
   | "rule-without-action"
   | "rule-without-limit"
   | "rule-without-condition"
   | "secret-moved"
+  | "no-measurement"
   | "secret-gone"
   | "no-username"
   | "no-broker"
@@ -137,7 +138,7 @@ export function mistakeLine({ place, detail }: InputMistake, whole = "The value"
   return place.length === 0 ? asSentence(text) : `${subject} isn't valid. ${asSentence(text)}`;
 }
 
-/** Names a place at the start of a sentence, without the ID of a rule or destination. */
+/** Names a place at the start of a sentence, without the ID of a rule or another item. */
 function describePlace(place: readonly string[]): string {
   const [section, id, ...rest] = place;
   const describeWithin = (owner: string) =>
@@ -145,6 +146,7 @@ function describePlace(place: readonly string[]): string {
 
   if (section === "rules" && GENERATED_RULE_ID.test(id ?? "")) return describeWithin("The rule");
   if (section === "notifications" && id !== undefined) return describeWithin("The destination");
+  if (section === "measurements" && id !== undefined) return describeWithin("The measurement");
 
   return `The setting "${place.join(".")}"`;
 }

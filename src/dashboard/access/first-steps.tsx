@@ -3,6 +3,7 @@
 import "./first-steps.css";
 import { useEffect, useState } from "preact/hooks";
 import { mappingOf } from "#base/settings/values";
+import { hasReadings } from "#office/rooms/shared/document-readings";
 import type { SettingsDocument } from "#office/settings/schemas";
 import { lastingUrl } from "#office/status/shared/lasting-url";
 import { settingsHref } from "../browser/route.ts";
@@ -43,7 +44,7 @@ export function FirstSteps({ office }: { readonly office: LiveOffice }) {
     { title: tCommon("addPi"), isDone: office.nodes.size > 1, content: <AddPi office={office} /> },
     {
       title: t("addSensor"),
-      isDone: [...office.rooms.values()].some(({ readings }) => Object.keys(readings).length > 0),
+      isDone: [...office.rooms.values()].some(hasReadings),
       content: (
         <p>
           {t("addSensorHelp")} <a href="#/devices">{tCommon("showConnected")}</a>

@@ -10,8 +10,9 @@ import { groupBy } from "#base/group-by";
 import { ACTUATOR_KINDS } from "#base/readings/actuator";
 import type { ActuatorDocument, SwitchEventDocument } from "#office/control/schemas";
 import { actuatorPath } from "#office/control/shared/actuator-path";
-import { explainReason } from "#office/control/shared/actuator-reason";
+import { explainReason, findReasonReading } from "#office/control/shared/actuator-reason";
 import type { RoomDocument } from "#office/rooms/schemas";
+import { listReadings } from "#office/rooms/shared/document-readings";
 import {
   besidesOverride,
   explainNextChange,
@@ -80,15 +81,12 @@ function groupByRoom(actuators: LiveOffice["actuators"]): ReadonlyMap<string, Ac
  * A reason quotes the reading from when the actuator was switched. This puts in the current
  * reading.
  */
-function withCurrentValue(
-  actuator: ActuatorDocument,
-  { readings }: RoomDocument,
-): ActuatorDocument {
+function withCurrentValue(actuator: ActuatorDocument, room: RoomDocument): ActuatorDocument {
   const { reason } = actuator;
   if (!("value" in reason)) return actuator;
 
-  const reading = readings[reason.kind];
-  if (reading === undefined || reading.stale) return actuator;
+  const reading = findReasonReading(reason, listReadings(room));
+  if (reading === undefined) return actuator;
   return { ...actuator, reason: { ...reason, value: Number(reading.value) } };
 }
 

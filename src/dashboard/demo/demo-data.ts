@@ -1,5 +1,6 @@
 // Detects whether the dashboard is showing simulated or recorded readings instead of live ones.
 
+import { listReadings } from "#office/rooms/shared/document-readings";
 import type { LiveOffice } from "../connection/office.ts";
 
 /**
@@ -7,7 +8,7 @@ import type { LiveOffice } from "../connection/office.ts";
  * so once, instead of on each card.
  */
 export function isAllSimulated({ rooms }: LiveOffice): boolean {
-  const readingsPerRoom = [...rooms.values()].map(({ readings }) => Object.values(readings));
+  const readingsPerRoom = [...rooms.values()].map(listReadings);
   const measured = readingsPerRoom.filter((readings) => readings.length > 0);
   return (
     measured.length > 0 && measured.every((readings) => readings.some(({ simulated }) => simulated))

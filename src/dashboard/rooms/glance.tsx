@@ -5,6 +5,7 @@ import type { TFunction } from "i18next";
 import { isOfType } from "#base/problems/fault";
 import { DISCOMFORTS } from "#config/shared/comfort-range";
 import type { RoomDocument } from "#office/rooms/schemas";
+import { hasReadings } from "#office/rooms/shared/document-readings";
 import { withQuery } from "../browser/address.ts";
 import { PROBLEMS_HREF, roomHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
@@ -49,7 +50,7 @@ export function Glance({ office, problems, counts }: Props) {
   const parts = troubleParts(office, named, locale);
 
   // An office without any readings gets neither "No alerts" nor the counts.
-  if ([...office.rooms.values()].some(({ readings }) => Object.keys(readings).length > 0)) {
+  if ([...office.rooms.values()].some(hasReadings)) {
     if (parts.length === 0) parts.push({ tone: "fine", text: t("noAlerts") });
     if (counts !== "none") parts.push(...countParts(office, t));
   }

@@ -2,6 +2,7 @@
 // cards, in a list or on a floor plan.
 
 import { useEffect, useState } from "preact/hooks";
+import { hasReadings } from "#office/rooms/shared/document-readings";
 import { floorKey, hasSeveralFloors } from "#office/rooms/shared/floor-key";
 import { useQuery, useQueryChoice, withQuery } from "../browser/address.ts";
 import { useIsPhone } from "../browser/screen-size.ts";
@@ -49,9 +50,7 @@ export function OfficeView({ office }: { office: LiveOffice }) {
   const [isAdding, setAdding] = useState(false);
   const mayAdd = may(useUser(), "administer");
 
-  const hasReadings = [...office.rooms.values()].some(
-    ({ readings }) => Object.keys(readings).length > 0,
-  );
+  const isMeasuring = [...office.rooms.values()].some(hasReadings);
   const isSimulated = isAllSimulated(office);
   const isDemo = hasDemoData(office);
   const isLarge = office.rooms.size > SMALL_OFFICE_ROOMS_MAX;
@@ -78,13 +77,13 @@ export function OfficeView({ office }: { office: LiveOffice }) {
             <Icon name="add" /> <span>{t("addRoom")}</span>
           </button>
         )}
-        {hasReadings && <WallMenu office={office} />}
+        {isMeasuring && <WallMenu office={office} />}
       </PageTitle>
       <Glance office={office} problems={problems.all} counts={isLarge ? "none" : "links"} />
       {mayAdd && isAdding && (
         <RoomPanel office={office} room={undefined} close={() => setAdding(false)} />
       )}
-      {!hasReadings && (
+      {!isMeasuring && (
         <EmptyState icon="thermometer" title={t("noSensors")}>
           <a href="#/devices">{t("showConnected")}</a>
         </EmptyState>

@@ -14,6 +14,7 @@ import { findSpecialState, savingOf } from "../thermostats/badge.tsx";
 import {
   currentTemperature,
   LimitColour,
+  Measurements,
   RoomState,
   RoomTrouble,
   shownReadings,
@@ -77,6 +78,11 @@ export function roomColumns(
       cell: ({ room }) => room.readings.temperature && <DayCell room={room} />,
     },
     readingColumn("co2"),
+    {
+      key: "measurements",
+      title: t("roomList.measurements"),
+      cell: ({ room }) => room.measurements && <Measurements room={room} />,
+    },
     {
       key: "thermostat",
       title: t("roomList.thermostat"),

@@ -1,5 +1,6 @@
 // Adapts the office's settings to `useSaveEdit`, which handles simultaneous edits by two people.
 
+import { type CustomKind, customName, isCustomKind } from "#base/readings/custom-kind";
 import { mappingOf, type Values, valueAt } from "#base/settings/values";
 import { WEEKDAYS, type Weekday } from "#base/time/week";
 import type { LiveOffice } from "../connection/office.ts";
@@ -42,6 +43,8 @@ export function settingFields(
     defaultAt: (path) => schemaAt(path).default,
     labelOf(path) {
       if (isDay(path)) return days.labelOf(path);
+      if (path[0] === "measurements" && isCustomKind(String(path[1])))
+        return customName(path[1] as CustomKind);
 
       // Several settings have the same title, such as "URL", so their sections are named too.
       const titles = path.map((_, index) => texts.names.title(path.slice(0, index + 1).join(".")));

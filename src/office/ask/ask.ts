@@ -23,7 +23,13 @@ import { answerAway, answerIam, answerWhere } from "./answers/people.ts";
 import type { Answering, Lines, SentenceName } from "./answers/phrasing.ts";
 import { Phrasing } from "./answers/phrasing.ts";
 import { answerBookings, answerFind, answerOccupancy, answerWho } from "./answers/presence.ts";
-import { answerCompare, answerExtreme, answerReading, answerRoom } from "./answers/readings.ts";
+import {
+  answerCompare,
+  answerExtreme,
+  answerMeasurement,
+  answerReading,
+  answerRoom,
+} from "./answers/readings.ts";
 import { answerRecommendation } from "./answers/recommendations.ts";
 import { answerSetTarget, answerTarget } from "./answers/targets.ts";
 import type { Intent, IntentOfType } from "./intent.ts";
@@ -80,9 +86,12 @@ export async function answerQuestion(
   if (office.isReadOnly && proposedChange) texts.push(phrasing.text("needsLink"));
 
   // An incomplete answer links to the dashboard. Answers about bookings always count as incomplete,
-  // because they only cover today. So do answers about past leaks, which the Alerts page lists.
+  // because they only cover today. So do answers about custom measurements, which only cover the
+  // present, and about past leaks, which the Alerts page lists.
   const isPartial =
-    intent.type === "bookings" || (intent.type === "past" && intent.kind === "leak");
+    intent.type === "bookings" ||
+    intent.type === "measurement" ||
+    (intent.type === "past" && intent.kind === "leak");
   const isComplete = isAnswered && !phrasing.hasOmissions && !isPartial;
   const link = isComplete ? undefined : chooseLink(terms, office, phrasing);
 
@@ -160,6 +169,7 @@ const ANSWERS: Answers = {
   refusal: fixedAnswer("refusal"),
   unknown: notUnderstood,
   reading: answerReading,
+  measurement: answerMeasurement,
   room: answerRoom,
   extreme: answerExtreme,
   compare: answerCompare,

@@ -35,6 +35,7 @@ export const askFeature: Feature<AskServices> = {
     const people = use(peopleFeature);
     const office: AskServices["office"] = {
       rooms: (keys) => use(overviewFeature).rooms.list(keys),
+      measurements: () => use(settingsFeature).now.measurements,
       nodes: () => nodes.list(),
       problems: () => use(alertsFeature).list(),
       network: () => network.list(),

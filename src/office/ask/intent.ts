@@ -52,6 +52,8 @@ export type Intent =
       /** Whether the answer should say if the values are comfortable. */
       readonly isRated?: boolean;
     }
+  /** The current values of one of the office's own measurements. */
+  | { readonly type: "measurement"; readonly kind: Kind; readonly where: Where }
   /** All readings of rooms, or those of some kinds. */
   | {
       readonly type: "room";
@@ -199,6 +201,7 @@ export const INTENT_NAMES = [
   "refusal",
   "unknown",
   "reading",
+  "measurement",
   "room",
   "extreme",
   "compare",

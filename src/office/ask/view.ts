@@ -5,6 +5,7 @@ import type { Audience } from "#base/problems/audience";
 import { seesPeople } from "#base/problems/audience";
 import type { Diagnosis } from "#base/problems/diagnosis";
 import type { Problem } from "#base/problems/problem";
+import type { CustomMeasurement } from "#base/readings/custom-kind";
 import type { Millis } from "#base/time/time";
 import { isShownTo } from "../alerts/visibility.ts";
 import type { BookingsDocument } from "../calendars/schemas.ts";
@@ -56,6 +57,7 @@ export interface AskView {
   /** The setting `occupancy.half_life`. */
   readonly halfLifeMs: Millis;
   readonly rooms: readonly FullRoomView[];
+  readonly measurements?: readonly CustomMeasurement[];
   readonly nodes: readonly NodeView[];
   readonly problems: readonly Problem[];
   /** The hosts on the network, which people call devices in their questions. */
@@ -92,6 +94,7 @@ export interface AskView {
 interface OfficeReader {
   /** Returns all rooms, or only those with these keys. */
   rooms(keys?: ReadonlySet<string>): readonly FullRoomView[];
+  measurements(): readonly CustomMeasurement[];
   nodes(): readonly NodeView[];
   problems(): readonly Problem[];
   network(): readonly HostDocument[];
@@ -140,6 +143,7 @@ export function askView(
     zone: office.zone(),
     halfLifeMs: office.halfLifeMs(),
     rooms,
+    measurements: office.measurements(),
     nodes: office.nodes(),
     problems: office.problems().filter((problem) => isShownTo(reader, problem)),
     devices,

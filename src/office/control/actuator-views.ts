@@ -24,13 +24,14 @@ import { offlineNodes } from "../nodes/contact.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { nodeName, nodeRoom } from "../nodes/node-views.ts";
 import { offlineProblemIds } from "../nodes/problems.ts";
+import { allReadings } from "../rooms/shared/current-value.ts";
 import type { RoomView } from "../rooms/views.ts";
 import { officeWeek } from "../settings/week.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
 import { nextChangeDocument, nextChangeIn } from "../thermostats/next-changes.ts";
 import type { Decision } from "./decide.ts";
 import type { ActuatorDocument, SwitchEventDocument } from "./schemas.ts";
-import { explainInEnglish, type Reason } from "./shared/actuator-reason.ts";
+import { explainInEnglish, findReasonReading, type Reason } from "./shared/actuator-reason.ts";
 import { findRequest, switchEventTable } from "./tables.ts";
 
 /** An actuator as every node sees it. */
@@ -78,8 +79,8 @@ export function withCurrentValue(actuator: ActuatorView, rooms: readonly RoomVie
   const { reason: old, room, desired } = actuator;
   if (!("value" in old)) return actuator;
 
-  const { readings = [] } = rooms.find((view) => view.room === room) ?? {};
-  const current = readings.find(({ kind, stale }) => kind === old.kind && !stale);
+  const view = rooms.find((candidate) => candidate.room === room);
+  const current = view && findReasonReading(old, allReadings(view));
   if (current === undefined) return actuator;
 
   const reason = { ...old, value: Number(current.value) };

@@ -79,6 +79,11 @@ export function isOfSubject(
   return isChannel && deviceOfSensor(name.sensor) === device;
 }
 
+/** Returns the key of a subject's sensor, which is `DEVICE`, or `DEVICE.PART` for one channel. */
+export function sensorOf({ device, kind, channel = kind }: Subject): string {
+  return `${device}.${channel}`.slice(0, -kind.length - 1);
+}
+
 interface ChartParts {
   readonly index: SeriesIndex;
   readonly segments: SegmentStore;

@@ -4,6 +4,9 @@ import type { Degrees } from "#base/language/degrees";
 import type { Caller } from "#feature/caller";
 import type { FeatureContext } from "#feature/feature";
 import { Refused } from "#feature/operation";
+import type { Replica } from "#mesh/protocol/replica/replica";
+import { officeDevices } from "../devices/devices.ts";
+import { deviceOfSensor } from "../devices/shared/device-id.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { officeWeek } from "../settings/week.ts";
 import type { Span } from "./charts.ts";
@@ -13,6 +16,7 @@ import { explainIncomplete } from "./shared/incomplete.ts";
 export interface CsvFormat {
   readonly zone: string;
   readonly degrees: Degrees;
+  nameSensor(sensorKey: string): string;
 }
 
 /** Whether a request asks for CSV instead of JSON. */
@@ -24,7 +28,13 @@ export function wantsCsv({ accepts }: Caller): boolean {
 /** Returns the office's format. Pass `requestedDegrees` to override its temperature unit. */
 export function csvFormat({ replica, use }: FeatureContext, requestedDegrees?: Degrees): CsvFormat {
   const degrees = requestedDegrees ?? use(settingsFeature).now.office.temperature_unit;
-  return { zone: officeWeek(replica).zone, degrees };
+  return { zone: officeWeek(replica).zone, degrees, nameSensor: (key) => nameSensor(key, replica) };
+}
+
+/** Returns a sensor's key with its device's name. A removed or imported device only has its ID. */
+export function nameSensor(sensorKey: string, replica: Replica): string {
+  const id = deviceOfSensor(sensorKey);
+  return (officeDevices(replica).get(id)?.name ?? id) + sensorKey.slice(id.length);
 }
 
 /**

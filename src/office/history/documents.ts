@@ -2,7 +2,7 @@
 
 import { unitOf } from "#base/readings/kind";
 import { SECOND_MS } from "#base/time/time";
-import { instant } from "#feature/fields";
+import { instant, nameCustomKind } from "#feature/fields";
 import { Encoded } from "#feature/operation";
 import type { ChartPoint, HistoryQuery } from "./charts.ts";
 import type { HistoryDocument } from "./schemas.ts";
@@ -11,6 +11,7 @@ import type { HistoryDocument } from "./schemas.ts";
 export function axisDocument({ kind, fromMs, toMs, stepMs }: HistoryQuery) {
   return {
     kind,
+    ...nameCustomKind(kind),
     unit: unitOf(kind),
     from: instant(fromMs),
     to: instant(toMs),

@@ -8,6 +8,7 @@ import {
   described,
   finite,
   kind,
+  kindNameField,
   kindParameter,
   list,
   measurementsField,
@@ -29,7 +30,14 @@ import {
 } from "./shared/import-limits.ts";
 
 /** The kinds of reading that have been measured in a room, or imported for it. */
-export const historyKindsSchema = v.object({ kinds: list(kind), complete });
+export const historyKindsSchema = v.object({
+  kinds: list(kind),
+  imported_measurements: optionalField(
+    list(v.object({ kind, device: v.string(), channel: v.string() })),
+    "The imported sensors that have one of your own measurements.",
+  ),
+  complete,
+});
 export type HistoryKindsDocument = v.InferOutput<typeof historyKindsSchema>;
 
 /** One kind of reading of a room or a device over time. */
@@ -37,6 +45,7 @@ export const historySchema = v.object({
   room: v.optional(v.string()),
   device: v.optional(v.string()),
   kind,
+  kind_name: kindNameField,
   unit,
   from: time,
   to: time,

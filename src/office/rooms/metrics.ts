@@ -1,6 +1,7 @@
 // The Prometheus metrics for readings, rooms and targets.
 
 import { oncePer } from "#base/once-per";
+import type { CustomMeasurement } from "#base/readings/custom-kind";
 import { counter, gauge, type Metric } from "#base/service";
 import { SECOND_MS } from "#base/time/time";
 import { channelOf, deviceOfSensor } from "../devices/shared/device-id.ts";
@@ -56,6 +57,15 @@ export function roomMetric(
       .flatMap((reading) => sampleOf(roomLabelsOf(reading), currentRoomValue(room, reading.kind))),
   );
   return gauge("watercooler_room_value", help, samples);
+}
+
+/** Returns a gauge that gives the names and units for the keys in the label `kind`. */
+export function measurementMetric(measurements: readonly CustomMeasurement[]): Metric {
+  return gauge(
+    "watercooler_measurement_info",
+    "Set to 1 for each of your own measurements, with its name and its unit as labels.",
+    measurements.map(({ kind, name, unit }) => ({ labels: { kind, name, unit }, value: 1 })),
+  );
 }
 
 function sampleOf(labels: Record<string, string>, value: number | undefined): Metric["samples"] {

@@ -14,13 +14,20 @@ import type { Nodes } from "../nodes/office-nodes.ts";
 import { sensorsFeature } from "../sensors/feature.ts";
 import { ReadingPublisher } from "../sensors/reading-publisher.ts";
 import { settingsFeature } from "../settings/feature.ts";
+import { officeMeasurements } from "../settings/tables.ts";
 import { roomRules } from "./combining-rules.ts";
 import type { OfficeNow } from "./current-rooms.ts";
 import { CurrentRooms } from "./current-rooms.ts";
 import { DoorCounter } from "./door-counter.ts";
 import { RoomDirectory, roomDetails } from "./identity/room-details.ts";
 import { RuleRooms } from "./identity/rule-rooms.ts";
-import { computationsMetric, readingMetrics, roomMetric, targetMetric } from "./metrics.ts";
+import {
+  computationsMetric,
+  measurementMetric,
+  readingMetrics,
+  roomMetric,
+  targetMetric,
+} from "./metrics.ts";
 import { recordedRooms } from "./room-lifecycle.ts";
 import type { RoomRule } from "./room-rule.ts";
 import { configuredRoomsTable, roomTable } from "./tables.ts";
@@ -171,6 +178,7 @@ export class Rooms implements Service {
     return [
       ...readingMetrics(this.readings().filter(isShown)),
       roomMetric(rooms, isShown),
+      measurementMetric(officeMeasurements(this.context.replica)),
       targetMetric(rooms.flatMap((room) => room.targets)),
       computationsMetric(this.current.computations),
     ];

@@ -4,7 +4,9 @@ import { answerQuestion } from "#office/ask/ask";
 import type { Intent } from "#office/ask/intent";
 import { LANGUAGES } from "#office/ask/languages/all";
 import { Parser } from "#office/ask/reading/parse";
+import type { AskView } from "#office/ask/view";
 import { pattern, textPattern } from "../../support/catalogue-texts.ts";
+import { reading } from "../../support/example-views.ts";
 import { en, opening, pt } from "./answer-patterns.ts";
 import { OFFICE } from "./office.ts";
 
@@ -34,6 +36,8 @@ const OFFLINE_PT = opening(pt("nodeSilent", { node: "storage-pi", span: "3 horas
 const PHONE = opening("Ana: ", en("deviceAt", { ip: "192.0.2.11" }));
 const PRINTER_IS_HERE = pattern`^Kitchen printer: .* ${en("deviceHere")}$`;
 const PHONE_PT = opening("Ana: ", pt("deviceAt", { ip: "192.0.2.11" }));
+const POT = en("measurement", { room: "Kitchen", name: "Coffee pot", value: "812 g" });
+const POT_PT = pt("measurement", { room: "Kitchen", name: "Coffee pot", value: "812 g" });
 const SCANNED = en("subnet-scanned", { subnet: "192.0.2.0/24", node: "lab-pi" });
 const SCANNED_PT = pt("subnet-scanned", { node: "lab-pi" });
 
@@ -50,6 +54,18 @@ const QUESTIONS: Readonly<Record<Intent["type"], readonly Row[]>> = {
     ["o que posso perguntar", pt("help")],
     ["como funciona isto", pt("help")],
     ["quem és tu", pt("help")],
+  ],
+  measurement: [
+    ["coffee pot", POT],
+    ["how full is the coffee pot?", POT],
+    ["how much is in the old jug", POT],
+    ["what is the coffee pot at in the kitchen", POT],
+    ["is there a coffee pot in the lab", /no sensor in Lab measures Coffee pot/],
+    ["como está o coffee pot", POT_PT],
+    ["quanto tem o coffee pot", POT_PT],
+    ["qual é o valor de old jug", POT_PT],
+    ["como está o coffee pot na cozinha", POT_PT],
+    ["quanto há no coffee pot agora", POT_PT],
   ],
   greeting: [
     ["hello", en("hello")],
@@ -521,10 +537,23 @@ const QUESTIONS: Readonly<Record<Intent["type"], readonly Row[]>> = {
   ],
 };
 
+const POT_KIND = "custom_Coffee_pot_g";
+const POT_READING = reading({ kind: POT_KIND, room: "kitchen", value: 812 });
+const OFFICE_WITH_POT: AskView = {
+  ...OFFICE,
+  measurements: [{ kind: POT_KIND, name: "Coffee pot", unit: "g", aliases: ["Old jug"] }],
+  rooms: OFFICE.rooms.map((room) =>
+    room.room === "kitchen" ? { ...room, measurements: [POT_READING] } : room,
+  ),
+};
+
 for (const [intent, rows] of Object.entries(QUESTIONS)) {
   for (const [question, expected] of rows) {
     test(`"${question}" is answered with the intent "${intent}"`, async () => {
-      const answer = await answerQuestion(question, OFFICE);
+      const answer = await answerQuestion(
+        question,
+        intent === "measurement" ? OFFICE_WITH_POT : OFFICE,
+      );
       assert.equal(answer.intent, intent, answer.answer);
       assert.match(answer.answer, expected);
       assert.doesNotMatch(answer.answer, /did:key|sentences\.|undefined|NaN|[{}]| [ ,.]|\(\)/);
@@ -533,7 +562,7 @@ for (const [intent, rows] of Object.entries(QUESTIONS)) {
 }
 
 test("each intent has at least five example questions in each language", () => {
-  const parser = new Parser(OFFICE, undefined);
+  const parser = new Parser(OFFICE_WITH_POT, undefined);
   for (const [intent, rows] of Object.entries(QUESTIONS)) {
     for (const language of LANGUAGES) {
       const found = rows.filter(([question]) => parser.parse(question).language === language);

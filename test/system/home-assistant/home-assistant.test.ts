@@ -107,7 +107,7 @@ test("a real Home Assistant shows and controls an office", { skip }, async (cont
     context.test(name, () => run(site));
   await part("rooms and devices have the names that people wrote", checkNames);
   await part("a sensor is shown, and a lamp is switched", checkSensorAndLamp);
-  await part("a custom measurement is shown with its name and unit", checkMeasurement);
+  await part("each device's custom measurement is shown with its name and unit", checkMeasurement);
   await part("turning the thermostat off stops the heater, and keeps the target", checkTurningOff);
   await part("each preset sets its temperature, and 'none' resumes the schedule", checkPresets);
   await part("an open window pauses the heater, but an open door doesn't", checkWindowAndDoor);
@@ -142,9 +142,23 @@ async function checkNames(site: Site): Promise<void> {
 }
 
 async function checkMeasurement(site: Site): Promise<void> {
-  await site.kitchen.setOffice({ office: { measurements: ["Tank level (L)"] } });
-  await site.push("box", "tank level", 812.5);
-  await site.shows("Tank level", { state: "812.5", unit_of_measurement: "L" });
+  const { assistant, kitchen } = site;
+  await kitchen.setOffice({ measurements: { Flow: { unit: "L/min" } } });
+  await site.push("window", "flow", 812.5);
+  await site.push("door", "flow", 7);
+
+  const waitForValues = async (name: string) => {
+    for (const [device, state] of Object.entries({ "Fenster Süd": "812.5", Tür: "7" })) {
+      await until(`${device} shows its ${name}`, async () => {
+        const entity = await assistant.entity(`${device} ${name}`);
+        return entity?.state === state && entity.attributes.unit_of_measurement === "L/min";
+      });
+    }
+  };
+  await waitForValues("Flow");
+
+  await kitchen.setOffice({ measurements: { Flow: { name: "Расход воды" } } });
+  await waitForValues("Расход воды");
 }
 
 async function checkSensorAndLamp(site: Site): Promise<void> {

@@ -12,7 +12,7 @@ const PATH = "/v1/exclusions";
 
 export async function listExclusions(cli: Cli, filters: Filters): Promise<void> {
   const exclusions = await fetchFiltered(cli, PATH, exclusionSchema, filters);
-  const nameOf = await deviceNames(cli);
+  const nameOf = await loadNames(cli);
   const table = cli.table(exclusions, [
     { title: "DEVICE", cell: ({ device }) => nameOf(device) },
     { title: "KIND", cell: ({ kind }) => kindText(kind ?? "all") },
@@ -56,9 +56,15 @@ export async function restore(cli: Cli, id: string): Promise<void> {
 }
 
 async function readingsText(cli: Cli, { device, kind, from, to, time_zone }: ExclusionDocument) {
-  const name = (await deviceNames(cli))(device);
+  const name = (await loadNames(cli))(device);
   const start = zonedText(time_zone, Date.parse(from));
   const end = zonedText(time_zone, Date.parse(to));
   const readings = kind === null ? "all readings" : `the ${kindText(kind)} readings`;
   return `${readings} from "${name}" between ${start} and ${end} (${time_zone})`;
+}
+
+/** Loads the names of the measurements for `kindText`, and returns those of the devices. */
+async function loadNames(cli: Cli) {
+  await cli.api.measurements();
+  return deviceNames(cli);
 }

@@ -3,6 +3,7 @@
 import type { Degrees } from "#base/language/degrees";
 import { KIND_NAMES, propertiesOf } from "#base/readings/kind";
 import { type RoomDocument, roomSchema } from "#office/rooms/schemas";
+import { listReadings } from "#office/rooms/shared/document-readings";
 import type { Cli } from "../../cli.ts";
 import { addPlaceFilters, applyFilters, explainEmpty, type Filters } from "../../filters.ts";
 import { ago, formatReading, kindText, roomTitle } from "../../format.ts";
@@ -66,8 +67,9 @@ async function listRooms(cli: Cli, filters: Filters): Promise<void> {
     })),
     { title: "STATE", cell: stateText },
     { title: "PEOPLE", cell: (row) => String(row.occupancy.count ?? ""), dropRank: 1 },
-    { title: "UPDATED", cell: (row) => newestAge(row.readings) },
-    { title: "NOTE", cell: (row) => note(row.readings), dropRank: 2 + COLUMNS.length },
+    { title: "MEASUREMENTS", cell: measurementsCell, dropRank: 2 },
+    { title: "UPDATED", cell: newestAge },
+    { title: "NOTE", cell: note, dropRank: 2 + COLUMNS.length },
   ]);
   cli.stdout(text);
 }
@@ -84,15 +86,25 @@ function readingCell({ readings }: RoomDocument, kind: string, degrees: Degrees)
   return reading.stale ? { text, tone: "dim" } : text;
 }
 
-function newestAge(readings: RoomDocument["readings"]): string {
-  const ages = Object.values(readings).map(({ age_s }) => age_s);
+/** Lists each device's values of the office's own measurements. NOTE names the stale ones. */
+function measurementsCell({ measurements = [] }: RoomDocument): string {
+  return measurements
+    .filter(({ stale }) => !stale)
+    .map((reading) => `${reading.label} ${formatReading(reading.kind, reading)}`)
+    .join(", ");
+}
+
+function newestAge(room: RoomDocument): string {
+  const ages = listReadings(room).map(({ age_s }) => age_s);
   return ages.length === 0 ? "-" : ago(Math.min(...ages));
 }
 
-function note(readings: RoomDocument["readings"]): string {
-  const entries = Object.entries(readings);
-  const staleKinds = entries.filter(([, { stale }]) => stale).map(([kind]) => kindText(kind));
-  const notes = staleKinds.length === 0 ? [] : [`stale: ${staleKinds.join(", ")}`];
-  if (entries.some(([, { simulated }]) => simulated)) notes.push("simulated");
+function note(room: RoomDocument): string {
+  const readings = listReadings(room);
+  const stale = readings
+    .filter((reading) => reading.stale)
+    .map(({ kind, label = kindText(kind) }) => label);
+  const notes = stale.length === 0 ? [] : [`stale: ${stale.join(", ")}`];
+  if (readings.some(({ simulated }) => simulated)) notes.push("simulated");
   return notes.join("; ");
 }

@@ -16,6 +16,7 @@ import { nodeSchema } from "#office/nodes/schemas";
 import type { PersonDocument } from "#office/people/schemas";
 import { personSchema } from "#office/people/schemas";
 import { roomSchema } from "#office/rooms/schemas";
+import { listReadings } from "#office/rooms/shared/document-readings";
 import { sensorName } from "#office/rooms/shared/sensor-name";
 import { drawBars } from "../../chart.ts";
 import type { Cli } from "../../cli.ts";
@@ -206,26 +207,22 @@ function printRooms(
     zone,
   }: { readonly trend: Trend; readonly degrees: Degrees; readonly zone: Zone },
 ): void {
-  for (const { room, name, label = name, readings } of rooms) {
+  for (const document of rooms) {
+    const { room } = document;
     if (onlyRoom !== undefined && room !== onlyRoom) continue;
-    for (const [kind, { value, unit, sensor, at, stale, simulated }] of Object.entries(readings)) {
+    for (const reading of listReadings(document)) {
+      const { kind, value, unit, sensor, at, stale, simulated } = reading;
       const notes = [
         formatReading(kind, { value, unit }, degrees),
         stale ? "stale" : "",
         simulated ? "simulated" : "",
       ];
       const state = notes.filter((note) => note !== "").join("  ");
-      const key = `${room} ${kind}`;
+      const title = reading.label ?? kindText(kind);
+      const key = `${room} ${title}`;
       const time = localSeconds(new Date(at), zone);
       const source = sensorName(sensor);
-      const columns = [
-        time,
-        roomTitle({ room, name: label }),
-        kindText(kind),
-        state,
-        source,
-        trend(key, at, value),
-      ];
+      const columns = [time, roomTitle(document), title, state, source, trend(key, at, value)];
       print(key, state, columns.filter((column) => column !== "").join("  "));
     }
   }

@@ -3,9 +3,11 @@
 
 import { setTimeout as delay } from "node:timers/promises";
 import type { Database } from "better-sqlite3";
+import { parse } from "csv-parse/sync";
 import * as v from "valibot";
 import { EXIT, ExitError } from "#base/exit";
 import { refusal } from "#base/problems/refusals";
+import { parseTextCell } from "#base/text/csv-cell";
 import { SECOND_MS } from "#base/time/time";
 import type { Cli } from "../../cli.ts";
 import { ApiError } from "../../client.ts";
@@ -124,12 +126,19 @@ export class TableLoader {
 
 /**
  * Splits whole lines of our export into cells. A general CSV parser would take longer than the
- * download. Only `room_name` can contain a comma or a quote, and no table uses that cell.
+ * download, so it only gets the lines in which a quoted cell contains a comma or a quote.
  */
 function splitExport(text: string): string[][] {
-  const unquoted = text.replace(/"([^",]*)[^"]*"/g, "$1");
-  const lines = unquoted.match(/[^\r\n]+/g) ?? [];
-  return lines.map((line) => line.split(","));
+  const lines = text.match(/[^\r\n]+/g) ?? [];
+  return lines.flatMap((line) => {
+    const unquoted = line.replace(/(?<=,)"([^",]*)"(?=,|$)/g, "$1");
+    return unquoted.includes('"') ? [parseLine(line)] : [unquoted.split(",")];
+  });
+}
+
+function parseLine(line: string): string[] {
+  const [cells = []] = parse(line);
+  return cells.map(parseTextCell);
 }
 
 function nameCells(cells: readonly string[], headings: readonly string[]): object {

@@ -403,6 +403,12 @@ function setting(
     const event = newFields.value ? "setting-on" : "setting-off";
     return words.say(event, { setting: reader.setting(path) });
   }
+  if (section === "measurements") {
+    const oldName = describeMeasurement(oldFields.value);
+    const newName = describeMeasurement(newFields.value);
+    if (newName === undefined) return words.say("measurement-removed", { from: oldName });
+    return words.say(oldName ? "measurement" : "measurement-added", { from: oldName, to: newName });
+  }
   if (section !== "rules") {
     const figures = { setting: reader.setting(path), from, to };
     return words.say(deleted ? "setting-reset" : "setting", figures);
@@ -418,6 +424,13 @@ function setting(
 
   if (isRemoved) return words.say("rule-removed", { name: id });
   return words.say(before === null ? "rule-added" : "rule", { name: id });
+}
+
+/** Returns a text such as “Tank level (L)” for the setting of a measurement. */
+function describeMeasurement(value: unknown): string | undefined {
+  const { name, unit } = mappingOf(value);
+  if (name === undefined) return undefined;
+  return unit ? `“${name} (${unit})”` : `“${name}”`;
 }
 
 /** An exclusion marks the readings of a device during some period as wrong. */

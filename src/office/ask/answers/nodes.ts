@@ -3,6 +3,7 @@
 
 import { isOfType } from "#base/problems/fault";
 import { listRooms } from "#base/problems/problem";
+import { allReadings } from "../../rooms/shared/current-value.ts";
 import { isWithin, type Where } from "../intent.ts";
 import type { AskView } from "../view.ts";
 import { offlineLine, problemLines } from "./alerts.ts";
@@ -44,7 +45,7 @@ export const answerNodes: Answering<"nodes"> = (view, phrasing, { where, kind, a
   const placeholders = { count: String(online.length), node: online[0]?.name ?? "" };
   const sentenceForSeveral = online.length < nodes.length ? "nodesOthers" : "nodesOnline";
   const readings = view.rooms.flatMap((roomView) =>
-    isWithin(where, roomView.room) ? roomView.readings : [],
+    isWithin(where, roomView.room) ? allReadings(roomView) : [],
   );
   const workingSensors = new Set(readings.flatMap(({ stale, sensor }) => (stale ? [] : sensor)));
   const goodNews = [

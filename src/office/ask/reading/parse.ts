@@ -11,7 +11,7 @@
 // word.
 
 import { type Words, wordsOf } from "#base/text/words";
-import type { Intent } from "../intent.ts";
+import type { Intent, Where } from "../intent.ts";
 import { LANGUAGES } from "../languages/all.ts";
 import { type Language, phrasesOfKind } from "../languages/language.ts";
 import type { AskView } from "../view.ts";
@@ -72,6 +72,9 @@ export class Parser {
     const parsed = this.languages
       .map((language) => this.read(words, language))
       .reduce((best, next) => (costOf(next) < costOf(best) ? next : best));
+
+    const aboutMeasurement = this.readAboutMeasurement(words, parsed);
+    if (aboutMeasurement !== undefined) return aboutMeasurement;
 
     // "Anas-MacBook" consists of known words, but means one host and not all of Ana's devices.
     // Questions about hosts have the type "devices", and `every` is set if they ask about all
@@ -162,6 +165,30 @@ export class Parser {
     // As a last resort, read words as short room names: "temp meeting" is about the meeting room.
     const retried = readIn("shortNamesFirst");
     return retried.intent.type === "unknown" ? parsed : retried;
+  }
+
+  /**
+   * Reads a question that names one of the office's own measurements. A name of one word, such as
+   * "Water", keeps its ordinary meaning if the question makes sense with it.
+   */
+  private readAboutMeasurement(typed: Words, usual: Parsed): Parsed | undefined {
+    const text = ` ${typed.join(" ")} `;
+    const [found] = (this.view.measurements ?? [])
+      .flatMap(({ kind, name, aliases }) =>
+        [name, ...aliases].map((one) => ({ kind, phrase: wordsOf(one).join(" ") })),
+      )
+      .filter(({ phrase }) => text.includes(` ${phrase} `))
+      .sort((left, right) => right.phrase.length - left.phrase.length);
+    const isClear = usual.doubts === 0 && usual.intent.type !== "unknown";
+    if (found === undefined || (isClear && !found.phrase.includes(" "))) return undefined;
+
+    const rest = this.read(wordsOf(text.replace(` ${found.phrase} `, " ")), usual.language);
+    const excepted = rest.scope.excepted.flatMap((term) => term.rooms ?? []);
+    const rooms = rest.terms
+      .flatMap((term) => term.rooms ?? [])
+      .filter((room) => !excepted.includes(room));
+    const where: Where = rooms.length > 0 ? { scope: "rooms", rooms } : { scope: "office" };
+    return { ...rest, intent: { type: "measurement", kind: found.kind, where }, doubts: 0 };
   }
 
   /**

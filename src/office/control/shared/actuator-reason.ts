@@ -83,6 +83,19 @@ export type Reason =
    */
   | { readonly type: "offline" | "asked"; readonly node_name: string };
 
+/**
+ * Finds the current reading behind a reason's value. If several devices have the same measurement,
+ * that is the one whose value is nearest.
+ */
+export function findReasonReading<
+  Reading extends { kind: string; value: number | boolean; stale: boolean },
+>(reason: { kind: Kind; value: number }, readings: readonly Reading[]): Reading | undefined {
+  const distance = ({ value }: Reading) => Math.abs(Number(value) - reason.value);
+  return readings
+    .filter(({ kind, stale }) => kind === reason.kind && !stale)
+    .sort((left, right) => distance(left) - distance(right))[0];
+}
+
 /** Formats the values in a reason, for example to show temperatures in °F. */
 export interface ReasonFormat {
   quantity(kind: Kind, value: number): string;

@@ -1,0 +1,59 @@
+// The conversion of version 0.8.0's list of measurements. `test/system/upgrade.long.test.ts` does
+// the same with real Pis of that version.
+
+import assert from "node:assert/strict";
+import test from "node:test";
+import { SECOND_MS } from "#base/time/time";
+import { currentSettings, officeMeasurements, settingsTable } from "#office/settings/tables";
+import { MemoryOffice, type MemoryPi } from "../support/memory-office.ts";
+
+const LIST = ["Nível (percent)", "Gas (m³)", "Consumption (L)", "custom_pH_index"];
+const CONVERTED = [
+  "custom_Consumption_L: Own Consumption (L)",
+  "custom_Gas_m3: Gas (m³)",
+  "custom_Nivel_percent: Nível (%)",
+  "custom_pH_index: pH ()",
+];
+
+function writeOldList(pi: MemoryPi): void {
+  settingsTable.set(pi.context, "office.measurements", { value: LIST });
+}
+
+function listMeasurements({ context }: MemoryPi): string[] {
+  return officeMeasurements(context.replica).map(
+    ({ kind, name, unit }) => `${kind}: ${name} (${unit})`,
+  );
+}
+
+test("a Pi that converts the list later undoes neither a rename nor a removal", async (context) => {
+  const office = new MemoryOffice(context);
+  const lab = await office.add("lab", "lab");
+  const hall = await office.add("hall", "hall");
+  const heal = office.partition([lab], [hall]);
+
+  writeOldList(lab);
+  await office.run(SECOND_MS);
+  assert.deepEqual(listMeasurements(lab), CONVERTED);
+  await lab.setOffice({ measurements: { gas: { name: "Boiler gas" }, pH: null } });
+  const edited = listMeasurements(lab);
+
+  writeOldList(hall);
+  await office.run(SECOND_MS);
+  heal();
+  await office.run(60 * SECOND_MS);
+
+  for (const pi of [lab, hall]) {
+    assert.deepEqual(listMeasurements(pi), edited);
+    assert.equal(currentSettings(pi.context.replica).refused.size, 0);
+    assert.deepEqual(settingsTable.conflicts(pi.context.replica), []);
+  }
+});
+
+test("an exported file keeps its keys, so that its rules still work", async (context) => {
+  const lab = await new MemoryOffice(context).add("lab", "lab");
+  const rules = { low: { kind: "custom_Nivel_percent", below: 10, say: "Refill." } };
+  await lab.call("PUT /v1/office-file", { office: { measurements: LIST }, rules });
+
+  assert.deepEqual(listMeasurements(lab), CONVERTED);
+  assert.ok(currentSettings(lab.context.replica).applied.has("rules.low"));
+});
