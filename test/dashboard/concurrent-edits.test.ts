@@ -3,8 +3,8 @@
 
 import assert from "node:assert/strict";
 import test from "node:test";
+import { type MergeRules, mergeEdits } from "#base/settings/three-way-merge";
 import { mappingOf, mergePatch, type Values } from "#base/settings/values";
-import { type MergeRules, mergeEdits } from "#dashboard/forms/three-way-merge";
 
 const RULE = { kind: "co2", above: 900, say: "Open a window." };
 const BASE = {

@@ -3,10 +3,10 @@
 
 import "./conflict-dialog.css";
 import { useRef } from "preact/hooks";
+import type { FieldConflict, FieldPath } from "#base/settings/three-way-merge";
 import { SecondaryButton, submitting } from "../parts/controls.tsx";
 import { Dialog } from "../parts/dialog.tsx";
 import { useTexts } from "../texts/locale.ts";
-import type { FieldConflict, FieldPath } from "./three-way-merge.ts";
 
 const SIDES = ["theirs", "mine"] as const;
 

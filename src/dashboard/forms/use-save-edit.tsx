@@ -1,11 +1,11 @@
 // The way in which every form saves its changes to something that already exists.
 
 import { useState } from "preact/hooks";
+import { type FieldConflict, type MergeRules, mergeEdits } from "#base/settings/three-way-merge";
 import { patchBetween, type Values, withValue } from "#base/settings/values";
 import type { WriteResult } from "../connection/requests.ts";
 import { ConflictDialog, type ConflictQuestion, type FieldTexts } from "./conflict-dialog.tsx";
 import { patchLatest } from "./patch-latest.ts";
-import { type FieldConflict, type MergeRules, mergeEdits } from "./three-way-merge.ts";
 
 /** All values have the shape of the resource's PATCH body. An empty field is undefined. */
 interface Edit<T> extends MergeRules, FieldTexts {

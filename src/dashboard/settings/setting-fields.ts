@@ -1,13 +1,13 @@
 // Adapts the office's settings to `useSaveEdit`, which handles simultaneous edits by two people.
 
 import { type CustomKind, customName, isCustomKind } from "#base/readings/custom-kind";
+import type { FieldPath, MergeRules } from "#base/settings/three-way-merge";
 import { mappingOf, type Values, valueAt } from "#base/settings/values";
 import { WEEKDAYS, type Weekday } from "#base/time/week";
 import type { LiveOffice } from "../connection/office.ts";
 import type { FieldTexts } from "../forms/conflict-dialog.tsx";
 import { type FormSchema, typeOfItem } from "../forms/form-schema.ts";
 import { settingsTexts } from "../forms/settings-texts.ts";
-import type { FieldPath, MergeRules } from "../forms/three-way-merge.ts";
 import { dayTexts } from "../forms/week-hours.tsx";
 import { ruleSentence } from "../rules/sentence.ts";
 import type { Locale } from "../texts/locale.ts";

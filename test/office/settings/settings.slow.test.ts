@@ -116,3 +116,38 @@ test("the editor only gets the settings file, and saving invalid text deletes no
   assert.equal(readFileSync(draft, "utf8"), "oops\n");
   assert.deepEqual((await shown(node))?.values, { presence: { away_after: "7min" } });
 });
+
+test("the editor keeps what someone else has saved while it was open", async (context) => {
+  const office = RealOffice.empty(context);
+  const [node] = await office.add({ name: "pi" });
+  await node.up();
+  const token = await node.createToken();
+  await node.send("PATCH", "/v1/settings", { week: { holidays: ["01-01", "05-01"] } });
+
+  const settings = `"${process.execPath}" "${PROGRAM}" settings --node ${node.api}`;
+  const editor = join(office.folder, "editor.sh");
+  writeFileSync(editor, `${settings} set $THEIRS && echo "$MINE" > "$1"\n`);
+  const race = (THEIRS: string, MINE: string) => {
+    const { PATH } = process.env;
+    const env = {
+      PATH,
+      EDITOR: `sh "${editor}"`,
+      THEIRS,
+      MINE,
+      TMPDIR: office.folder,
+      ...token.env,
+    };
+    return spawnSync("script", ["-qec", `${settings} edit`, "/dev/null"], {
+      env,
+      encoding: "utf8",
+    });
+  };
+
+  race("week.holidays [05-01, 12-25]", "week: { holidays: [01-01, 05-01, 12-26] }");
+  const holidays = ["05-01", "12-25", "12-26"];
+  assert.deepEqual((await shown(node))?.values, { week: { holidays } });
+
+  const { stdout } = race("week.saturday 09:00-12:00", "week: { saturday: 10:00-13:00 }");
+  assert.match(stdout, /kept in .*someone else has changed week\.saturday/s);
+  assert.deepEqual((await shown(node))?.values, { week: { holidays, saturday: "09:00-12:00" } });
+});

@@ -8,6 +8,7 @@ import { join } from "node:path";
 import * as v from "valibot";
 import { stringify } from "yaml";
 import { EXIT, ExitError } from "#base/exit";
+import { mergeEdits } from "#base/settings/three-way-merge";
 import {
   mappingOf,
   patchBetween,
@@ -167,7 +168,7 @@ async function edit(cli: Cli): Promise<void> {
       );
 
     const edited = await readOfficeFile(cli, file);
-    const patch = patchBetween(current.values, edited.values) ?? {};
+    const patch = await patchForLatest(cli, current.values, edited.values);
     const saved = await change(cli, patch).catch((error) => {
       throw withLineNumbers(edited, error);
     });
@@ -180,6 +181,17 @@ async function edit(cli: Cli): Promise<void> {
   }
 
   rmSync(folder, { recursive: true, force: true });
+}
+
+/** Merges the user's edits with the changes that others have saved since the editor was opened. */
+async function patchForLatest(cli: Cli, base: Values, mine: Values): Promise<Values> {
+  const { values: theirs } = await fetchSettings(cli);
+  const { values, conflicts } = mergeEdits({ base, mine, theirs });
+  if (conflicts.length === 0) return patchBetween(theirs, values) ?? {};
+
+  const keys = conflicts.map(({ path }) => path.join(".")).join(", ");
+  const reason = `Nothing was saved, because someone else has changed ${keys} in the meantime.`;
+  throw new ExitError(EXIT.failed, `${reason} Run the command again to see their changes.`);
 }
 
 function yamlOf(values: unknown): string {

@@ -1,6 +1,7 @@
-// Combines the edits in a form with the changes that someone else has saved in the meantime.
+// Combines the edits in a form or a text editor with the changes that someone else has saved in the
+// meantime.
 
-import { isMapping, isSameJson, mappingOf, SECRET_NAME, type Values } from "#base/settings/values";
+import { isMapping, isSameJson, mappingOf, SECRET_NAME, type Values } from "./values.ts";
 
 /** The keys that lead to a field, such as `["week", "holidays"]`. */
 export type FieldPath = readonly string[];
