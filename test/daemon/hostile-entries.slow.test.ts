@@ -169,7 +169,7 @@ test("a real Pi answers all reads despite hostile rows, before and after removin
     const order = { version: 1, wallMs: 0, counter: 0, seen: [], below: 0 };
     send({
       key: `target/last-${round}/temperature`,
-      value: writeRecord.encode({ ...order, json, edits: "row" }),
+      value: writeRecord.encode({ ...order, json, edits: "row", itemChanges: [] }),
     });
     await until("the entries arrived", async () =>
       (await node.text("/v1/rooms")).includes(`last-${round}`),

@@ -242,6 +242,7 @@ export function hostileEntries(
     return writeRecord.encode({
       ...order,
       edits: "row",
+      itemChanges: [{ item: JSON.stringify(author.name), origin: "no Pi", version: 1 }],
       wallMs,
       json,
       author,

@@ -112,6 +112,7 @@ const OLDER_ENTRIES = {
   [importTable.entryKey(importTable.example.key)]: writeRecord.encode({
     ...WRITE,
     edits: "row",
+    itemChanges: [],
     json: JSON.stringify({ ...importTable.example.value, digest: undefined }),
   }),
 };

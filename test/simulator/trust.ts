@@ -72,6 +72,7 @@ export function simRemoval(node: NodeId): readonly [key: string, value: Uint8Arr
       below: 0,
       json,
       edits: "row",
+      itemChanges: [],
     }),
   ];
 }

@@ -5,7 +5,7 @@ import { typed } from "#base/settings/mistake";
 import { list, oneOf, optional, text, whole, withDefault } from "#base/settings/schema-values";
 import { destination, rule } from "./common.ts";
 
-const RECIPIENTS_MAX = 20;
+export const RECIPIENTS_MAX = 20;
 /** A host name, an IPv4 address or an IPv6 address, without a port. */
 const SERVER = /^(?:[\w.-]{1,253}|[\da-f]*:[\da-f]*:[\da-f:.]+)$/i;
 /**

@@ -14,6 +14,7 @@ import { parseJson } from "#base/text/json";
 import { WALL_MS_MAX } from "#base/time/time";
 import { compareTexts } from "../protocol/crdt/lattice.ts";
 import { type Attribution, type Edit, editRow } from "../protocol/crdt/remove-wins-map.ts";
+import { type ItemChange, itemChanges } from "../protocol/crdt/remove-wins-set.ts";
 import {
   compareWriteIds,
   isSameWrite,
@@ -81,6 +82,8 @@ export const writeRecord = record({
   copyOf: optional(bytes(8, 32, 32)),
   /** The row's edits as JSON, or `WHOLE_ROW`. */
   edits: text(9, VALUE_BYTES_MAX),
+  /** If the row has a set, these are the latest additions and removals of its items. */
+  itemChanges: itemChanges(10),
 });
 
 /** A decoded write. Its `value` is the JSON text, and its `origin` is the node that made it. */
@@ -89,6 +92,7 @@ export interface StoredWrite extends Replacing<string | undefined> {
   readonly by: NodeId;
   readonly author: Attribution | undefined;
   readonly edits: readonly Edit[];
+  readonly itemChanges: readonly ItemChange[];
 }
 
 /** Reads the write in an entry. Returns undefined if the entry is deleted or malformed. */
@@ -109,6 +113,7 @@ export function decodeWrite(
     value: json,
     by: entry.origin,
     author,
+    itemChanges: decoded.value.itemChanges,
   };
   // `editRow` builds the single edit which says that this write set all fields.
   if (edits === WHOLE_ROW) return { ...write, edits: editRow(write) };
@@ -118,17 +123,32 @@ export function decodeWrite(
 }
 
 /**
- * Encodes a write for an entry of the node `write.by`. If its edits don't fit into the entry, it
- * becomes a write of the whole row. A concurrent edit is then shown as lost, and not merged.
+ * Encodes a write for an entry of the node `write.by`. If it doesn't fit into the entry, it drops
+ * its oldest item changes. If that isn't enough, it becomes a write of the whole row. A concurrent
+ * edit is then shown as lost, and not merged.
  */
 export function encodeWrite(write: StoredWrite): Uint8Array {
-  const { stamp, version, seen, below, value: json, author, origin, by, edits } = write;
+  const {
+    stamp,
+    version,
+    seen,
+    below,
+    value: json,
+    author,
+    origin,
+    by,
+    edits,
+    itemChanges,
+  } = write;
   const copyOf = origin === by ? undefined : keyOfNodeId(origin);
-  const fields = { ...stamp, version, seen, below, json, author };
+  const fields = { ...stamp, version, seen, below, json, author, itemChanges };
 
   const editsJson = JSON.stringify(edits);
   const size =
     writeRecord.encode({ ...fields, edits: "" }).length + utf8(editsJson).length + COPY_BYTES;
+  if (size > VALUE_BYTES_MAX && itemChanges.length > 0)
+    return encodeWrite({ ...write, itemChanges: itemChanges.slice(0, -1) });
+
   const isWholeRow = size > VALUE_BYTES_MAX || isSameJson(edits, editRow(write));
   return writeRecord.encode({ ...fields, copyOf, edits: isWholeRow ? WHOLE_ROW : editsJson });
 }

@@ -23,12 +23,13 @@ import { err, ok, type Result } from "#base/result";
 import { isSameList } from "#base/same-list";
 import type { WriteRefusal } from "#base/service";
 import { type InputMistake, mistakeLine, mistakeOf, reason } from "#base/settings/mistake";
-import { valueAt } from "#base/settings/values";
+import { mappingOf, valueAt, withValue } from "#base/settings/values";
 import { parseJson } from "#base/text/json";
 import type { Millis } from "#base/time/time";
 import {
   type Attribution,
   type Authored,
+  distinct,
   type Edit,
   editAt,
   editFields,
@@ -39,6 +40,7 @@ import {
   rankWrites,
   recordLosses,
 } from "../protocol/crdt/remove-wins-map.ts";
+import { changeItems, mergeItems } from "../protocol/crdt/remove-wins-set.ts";
 import { isSameWrite, replacing } from "../protocol/crdt/versioned-register.ts";
 import { type Entry, KEY_BYTES_MAX } from "../protocol/replica/entry.ts";
 import type { Replica } from "../protocol/replica/replica.ts";
@@ -68,6 +70,9 @@ export interface Written<K, V> {
   readonly key: K;
   readonly value: V | undefined;
 }
+
+/** The place of a set in a row's value, and the numbers of items with which it can be merged. */
+export type SetField = { readonly path: readonly string[] } & Record<"min" | "max", number>;
 
 export interface LwwMapDeclaration<K, V> extends TableDeclaration<K>, Pick<Table, "usesReserve"> {
   /**
@@ -100,6 +105,11 @@ export interface LwwMapDeclaration<K, V> extends TableDeclaration<K>, Pick<Table
    * a device. By default, a value is a single field, because its parts only make sense together.
    */
   hasFields?(key: NoInfer<K>): boolean;
+  /**
+   * Returns the list in a key's value whose items people add one by one, in no particular order.
+   * Concurrent writes are merged item by item, and a missing list or row counts as an empty list.
+   */
+  setIn?(key: NoInfer<K>): SetField | undefined;
   /** Whether a value marks its row as deleted. Such a value wins in the same way as a tombstone. */
   isDeletion?(value: NoInfer<V>): boolean;
   /** Points out which part of an oversized value is too long. The value hasn't been validated. */
@@ -151,6 +161,7 @@ export interface Conflict<K> {
 interface ValidWrite<K, V> extends StoredWrite {
   /** The write with its parsed key and value, as the map's methods return it. */
   readonly publicWrite: LwwMapWrite<K, V>;
+  readonly items: readonly string[];
 }
 
 /** The outcome of merging the concurrent writes to one key. */
@@ -316,7 +327,9 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
 
     const before = this.refreshOutcomes(replica).get(entryKey);
     const edits = this.listEdits(before, valid.value, write, defaults);
-    const encoded = this.encode(entryKey, write, edits);
+    const items = this.itemsOf(key, before?.winner.value ?? defaults);
+    const itemChanges = changeItems(before?.writes ?? [], items, this.itemsOf(key, value), write);
+    const encoded = this.encode(entryKey, { ...write, itemChanges }, edits);
     return this.write(context, key, encoded, "durable");
   }
 
@@ -400,7 +413,10 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
       const stamp = { wallMs: winner.wallMs, counter: 0 };
       const value = JSON.stringify(state.value);
       const write = { ...replaced, origin: self, by: self, stamp, author: winner.author, value };
-      return [{ key: entry.key, value: this.encode(entry.key, write, state.edits) }];
+      const items = this.itemsOf(winner.key, state.value);
+      const itemChanges = changeItems(merging, items, items, write);
+      const encoded = this.encode(entry.key, { ...write, itemChanges }, state.edits);
+      return [{ key: entry.key, value: encoded }];
     });
 
   /** Copies the write in an entry, for `self` to store. Returns undefined if it is invalid. */
@@ -477,13 +493,45 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
     return value === undefined || this.declaration.isDeletion?.(value) === true;
   }
 
+  /** Returns the JSON of each item of the set in a value, or an empty list if it has no set. */
+  private itemsOf(key: K, value: unknown): readonly string[] {
+    const set = this.declaration.setIn?.(key);
+    const list = set && valueAt(value, set.path);
+    return Array.isArray(list) ? list.map((item) => JSON.stringify(item)) : [];
+  }
+
+  /**
+   * Applies the additions and removals of all concurrent writes to each of them, so that they no
+   * longer conflict over their set. If a result would be invalid, the writes stay as they are.
+   */
+  private withMergedSet(writes: readonly ValidWrite<K, V>[]): readonly ValidWrite<K, V>[] {
+    if (distinct(writes.map(({ items }) => items)).length <= 1) return writes;
+
+    const roots = distinct(writes.map((write) => editAt(write, [])));
+    const merged = writes.flatMap((write) => {
+      const { key, value } = write.publicWrite;
+      const set = this.declaration.setIn?.(key);
+      // A row with fields is a thing, such as a device, and two creations of it are never mixed.
+      if (set === undefined || (this.declaration.hasFields?.(key) && roots.length > 1)) return [];
+
+      const items = mergeItems(write, writes);
+      if (Math.min(write.items.length, items.length) < set.min || items.length > set.max) return [];
+
+      const json = JSON.stringify(withValue(mappingOf(value), set.path, items.map(parseJson)));
+      const parsed = this.parse(this.entryKey(key), json);
+      return parsed.ok ? { ...write, publicWrite: { ...write.publicWrite, ...parsed.value } } : [];
+    });
+    return merged.length === writes.length ? merged : writes;
+  }
+
   /** Merges the result of `concurrentWrites`. Returns undefined if there are no writes. */
   private merge(writes: readonly ValidWrite<K, V>[]): MergeOutcome<K, V> | undefined {
     const ranked = rankWrites(
-      writes.map((write) => ({
+      this.withMergedSet(writes).map((write, index) => ({
         ...write,
         value: write.publicWrite.value,
-        priority: this.deletes(write.publicWrite.value) ? PRIORITY.deletion : PRIORITY.value,
+        // A deletion keeps its priority, even if it has received the additions of other writes.
+        priority: PRIORITY[this.deletes(writes[index]?.publicWrite.value) ? "deletion" : "value"],
       })),
     );
     const [first, ...others] = ranked;
@@ -532,7 +580,8 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
 
     const { origin, version, stamp, by, author } = stored;
     const id = `${origin} ${version} ${stamp.wallMs} ${stamp.counter}`;
-    return { ...stored, publicWrite: { ...parsed.value, id, by, author, wallMs: stamp.wallMs } };
+    const publicWrite = { ...parsed.value, id, by, author, wallMs: stamp.wallMs };
+    return { ...stored, publicWrite, items: this.itemsOf(publicWrite.key, publicWrite.value) };
   });
 
   private entriesOf(replica: Replica, entryKey: string): Entry[] {

@@ -185,6 +185,7 @@ export const deviceTable = lwwMap({
   // The audit log records the settings, and simultaneous edits are merged field by field.
   log: "with value",
   hasFields: () => true,
+  setIn: () => ({ path: ["for_rooms"], min: 1, max: Infinity }),
   example: { key: "desk", value: { platform: "push", name: "Desk", pi: EXAMPLE_KEY } },
   lists,
 });

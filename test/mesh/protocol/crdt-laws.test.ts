@@ -35,6 +35,7 @@ const write = fc
       below: 0,
       author: undefined,
       edits: [],
+      itemChanges: [],
     }),
   );
 

@@ -117,6 +117,7 @@ const anyJson = fc.oneof(
 const HIGHEST = Number.MAX_SAFE_INTEGER;
 const replacesAll = {
   edits: "row",
+  itemChanges: [],
   version: HIGHEST,
   wallMs: 2 ** 47,
   counter: 0,

@@ -84,7 +84,7 @@ export function editFields(before: RowState, value: unknown, write: Authored): r
 
 /** Returns the paths of the fields that differ between two JSON values. A list is one field. */
 export function changedFields(before: unknown, after: unknown): (readonly string[])[] {
-  return distinctPaths([...fieldsOf(before), ...fieldsOf(after)]).filter(
+  return distinct([...fieldsOf(before), ...fieldsOf(after)]).filter(
     (path) => !isSameJson(fieldAt(before, path), fieldAt(after, path)),
   );
 }
@@ -121,7 +121,7 @@ export function mergeWrites(winner: RowWrite, writes: readonly RowWrite[]): RowS
   if (merging.length === 1 || !isMapping(winner.value)) return recordLosses(winner, writes);
 
   const edited = merging.flatMap(({ edits }) => edits.map(({ path }) => path));
-  const paths = distinctPaths([...fieldsOf(winner.value), ...edited]);
+  const paths = distinct([...fieldsOf(winner.value), ...edited]);
   const chosen = paths
     .filter((path) => path.length > 0)
     .flatMap((path) => chooseValue(path, merging));
@@ -247,6 +247,7 @@ function fieldAt(value: unknown, path: readonly string[]): unknown {
   return isMapping(found) ? undefined : found;
 }
 
-function distinctPaths(paths: readonly (readonly string[])[]): (readonly string[])[] {
-  return [...new Map(paths.map((path) => [JSON.stringify(path), path])).values()];
+/** Returns JSON values without their duplicates. */
+export function distinct<T>(values: readonly T[]): T[] {
+  return [...new Map(values.map((value) => [JSON.stringify(value), value])).values()];
 }

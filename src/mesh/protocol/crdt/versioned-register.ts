@@ -48,6 +48,7 @@ const seenFields = {
 };
 
 type SeenWrite = RecordOf<typeof seenFields>;
+type Version = { readonly origin: string; readonly version: number };
 
 /** Declares the record field in which a write lists the writes that it replaces. */
 export const seenWrites = (id: number) => many(nested(id, record(seenFields)), SEEN_COUNT_MAX);
@@ -104,7 +105,7 @@ export function isSameWrite(left: WriteId, right: WriteId): boolean {
 }
 
 /** Checks whether `later` had seen this version of an origin's writes, or a higher version. */
-export function hasSeenVersion(later: Replacing<unknown>, { origin, version }: WriteId): boolean {
+export function hasSeenVersion(later: Replacing<unknown>, { origin, version }: Version): boolean {
   return (
     version <= later.below ||
     listedWritesOfOrigin(later, origin).some((seen) => seen.version >= version)
@@ -137,7 +138,7 @@ function outdates(later: Replacing<unknown>, earlier: Replacing<unknown>): boole
   return (isOutdated || isBelow) && !hasSeen(earlier, later);
 }
 
-function listedWritesOfOrigin({ seen }: Replacing<unknown>, origin: NodeId): readonly SeenWrite[] {
+function listedWritesOfOrigin({ seen }: Replacing<unknown>, origin: string): readonly SeenWrite[] {
   const key = String(keyOfNodeId(origin));
   return seen.filter((seenWrite) => String(seenWrite.origin) === key);
 }
