@@ -145,3 +145,18 @@ test("choosing a floor narrows the list of free rooms and their count", {
   await page.locator(".room").first().waitFor();
   assert.deepEqual(await page.locator(".room h3").allTextContents(), names);
 });
+
+test("search opens the section of Settings that has a setting", { skip }, async (context) => {
+  const [pi] = await startOffice(context, ["open-space"]);
+  const { port } = await serveDashboard(context, pi);
+  const page = await browser.newPage();
+  context.after(() => page.close());
+  await page.goto(`http://127.0.0.1:${port}/`);
+
+  await page.locator("#search").click();
+  await page.keyboard.type("slack");
+  const results = page.getByRole("dialog").getByRole("option");
+  assert.deepEqual(await results.allTextContents(), ["ChatIntegrationsSettings"]);
+  await page.keyboard.press("Enter");
+  await page.waitForURL(/#\/settings\/integrations\/chat$/);
+});

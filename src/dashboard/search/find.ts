@@ -1,5 +1,5 @@
-// Finds and ranks the rooms, people, Pis, devices and hosts that match the text in the search
-// field. The search runs entirely in the browser.
+// Finds and ranks the rooms, people, Pis, devices, hosts and settings that match the text in the
+// search field. The search runs entirely in the browser.
 
 import type { TFunction } from "i18next";
 import { editDistance } from "#base/text/edit-distance";
@@ -15,16 +15,17 @@ import { presenceOfPerson } from "../people/whos-in.tsx";
 import { type ProblemList, type ReaderProblems, titlesOf } from "../problems/reader-problems.ts";
 import { roomText } from "../texts/format.ts";
 import type { Locale } from "../texts/locale.ts";
+import { listSettingsSections } from "./settings.ts";
 
-/** A room, person, Pi, device or host that the search can find. */
+/** A room, person, Pi, device, host or section of Settings that the search can find. */
 export interface Findable {
-  readonly type: "room" | "person" | "pi" | "device" | "host";
+  readonly type: "room" | "person" | "pi" | "device" | "host" | "setting";
   readonly name: string;
   /** The item's location and status, which are shown next to its name. */
   readonly note: string;
   readonly href: string;
   readonly isFaulty?: boolean;
-  /** A room's key. It is searched too, because people still look for a renamed room's old name. */
+  /** Further words that are searched but not shown, such as the key with a room's old name. */
   readonly key?: string;
 }
 
@@ -79,11 +80,19 @@ export function listFindables(
       return { type: "person", name: person, note, href: "#/people" };
     }),
     ...pis.filter(({ isFaulty }) => !isFaulty),
-    ...devices.map(({ id, name, room }): Findable => {
+    ...devices.map(({ id, name, room, node_name: pi }): Findable => {
       const problem = troubleIn(problems.about("device", id));
       const note = noteOf(placeOf(room).name, problem);
-      return { type: "device", name, note, href: deviceHref(id), isFaulty: problem !== "" };
+      return {
+        type: "device",
+        name,
+        note,
+        href: deviceHref(id),
+        key: pi,
+        isFaulty: problem !== "",
+      };
     }),
+    ...listSettingsSections(locale),
   ];
 }
 
