@@ -20,19 +20,24 @@ const CONVENTIONS =
   "In every table, room is the room's key. Times are in UTC, temperatures are in °C, and columns\n" +
   "that end in _s are in seconds. A boolean is 1 or 0. To read JSON, write occupancy ->> 'count'.\n";
 
-/** Runs a statement that returns its rows as arrays, and prints them. */
+/**
+ * Runs a statement that returns its rows as arrays, and prints them. Returns whether it has found
+ * anything. A row of zeros and nulls doesn't count, because `count(*)` and `avg` always give a row.
+ */
 export async function printResult(
   cli: Cli,
   statement: Statement<[], unknown[]>,
   format: "table" | "json" | "csv",
-): Promise<void> {
+): Promise<boolean> {
   const names = numberDuplicates(statement.columns().map(({ name }) => name));
   const write = { table: writeTable, json: writeJson, csv: writeCsv }[format];
 
-  for (const text of write(names, splitIntoBatches(statement.iterate()), cli)) {
+  const seen = { hasValue: false };
+  for (const text of write(names, splitIntoBatches(statement.iterate(), seen), cli)) {
     cli.printData(text);
     await cli.flushStdout();
   }
+  return seen.hasValue;
 }
 
 /** A join can select two columns called "value", and JSON would lose one of them. */
@@ -43,8 +48,8 @@ function numberDuplicates(names: readonly string[]): readonly string[] {
   });
 }
 
-/** Yields at least one batch, which is only empty if there are no rows. */
-function* splitIntoBatches(rows: Iterable<Row>): Generator<Row[]> {
+/** Yields at least one batch, which is only empty if there are no rows. Updates `seen`. */
+function* splitIntoBatches(rows: Iterable<Row>, seen: { hasValue: boolean }): Generator<Row[]> {
   let batch: Row[] = [];
   for (const row of rows) {
     if (batch.length === BATCH_ROWS) {
@@ -52,6 +57,7 @@ function* splitIntoBatches(rows: Iterable<Row>): Generator<Row[]> {
       batch = [];
     }
     batch.push(row);
+    seen.hasValue ||= row.some(Boolean);
   }
   yield batch;
 }

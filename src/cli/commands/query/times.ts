@@ -4,7 +4,7 @@
 import { EXIT, ExitError } from "#base/exit";
 
 /** Matches a comment, or captures a text in single quotes. */
-const TEXTS = /--.*|\/\*[\s\S]*?\*\/|'((?:[^']|'')*)'/g;
+export const TEXTS = /--.*|\/\*[\s\S]*?\*\/|'((?:[^']|'')*)'/g;
 const DATE_AND_TIME = /^\d{4}-\d\d-\d\d[T ]\d/i;
 /** Matches a time as the tables spell it, or the beginning of one. */
 const TABLE_TIME = /^[\d-]{10} \d\d(:\d\d(:\d\dZ?)?)?:?[%*]?$/;
