@@ -46,7 +46,8 @@ export async function callOperation(
     validateBody(resolveKind(input.body, operation.body, context), operation.body);
 
   const { headers = {} } = input;
-  const call = { params, query, body, headers, caller, context };
+  const sent = { params, query, body, headers, caller, context };
+  const call = { ...sent, params: operation.resolveParams?.(sent, feature) ?? params };
   const run = async () => {
     const result = await operation.run(call, feature);
     // An `Encoded` result is a finished response, such as an image, so it can't be redacted.

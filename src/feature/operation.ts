@@ -144,6 +144,7 @@ export interface Operation<T = unknown>
   readonly needs: Need;
   readonly status: number;
   run(call: Call, feature: T): unknown;
+  resolveParams?(call: Call, feature: T): unknown;
   location?(created: unknown): string;
   versionOf?(call: Call, feature: T): unknown;
 }
@@ -178,6 +179,11 @@ export function operation<
     Description<P, Q, B, R> & {
       /** Filters for the array that `run` returns. Their parameters are added to `query`. */
       readonly filters?: NoInfer<readonly ListFilter<ItemOf<R>>[]>;
+      /**
+       * Replaces names in the path with keys, before `versionOf` and `run` get them. The request
+       * then refers to the same item throughout, even if it renames that item. Throws `Refused`.
+       */
+      resolveParams?(call: NoInfer<Call<Parsed<P>>>, feature: T): NoInfer<Parsed<P>>;
       /** Handles the request. Returns the response, or throws `Refused`. */
       run(
         call: Call<Parsed<P>, Parsed<Q>, Parsed<B>>,

@@ -217,7 +217,7 @@ test("an invalid push is refused with a reason, and only its valid readings are 
     [{ ...PUSH, value: "warm" }, /"warm" is not a number/],
     [{ ...PUSH, value: true }, /"true" is not a number/],
     [{ ...PUSH, kind: "motion", value: 2 }, /true or false/],
-    [{ ...PUSH, sensor: "No Name" }, /sensor/],
+    [{ ...PUSH, sensor: "No\nName" }, /sensor/],
     [{ ...PUSH, rom: "hall" }, /rom/],
     [[PUSH, { ...PUSH, room: "" }], /"room" isn't valid/],
     [{ sensor: "desk" }, /No readings were found/],

@@ -117,8 +117,8 @@ test("calibration fails if the sensor's value changes while it is being measured
 
 test("the error for a mistyped device command suggests a correction or the allowed values", async () => {
   const mistakes: readonly (readonly [line: string, code: number, says: RegExp])[] = [
-    ["show dsk", 1, /no device "dsk"\. Did you mean "desk"\?/],
-    ["remove attic", 1, /no device "attic"\. Choose from: desk\.$/m],
+    ["show dsk", 1, /no device "dsk"\. Did you mean "Desk"\?/],
+    ["remove attic", 1, /no device "attic"\. Choose from: Desk\.$/m],
     ["add push --pi lap-pi", 1, /no Pi "lap-pi"\. Did you mean "lab-pi"\?/],
     ["add bme28", 2, /platform" .*Did you mean bme280\?/],
     ["add gpio pin=17 kind=motion invertd=yes", 2, /invertd" is unknown\. Did you mean inverted/],
@@ -226,7 +226,7 @@ test("settings test finds a destination by its type, unless several have that ty
   assertFailed(await cli("settings test webhook"), 1, /The test notification failed/);
 
   await output(`settings set notifications ${JSON.stringify([hook, hook])}`);
-  assertFailed(await cli("settings test webhook"), 1, /webhook-\w{4} or webhook-\w{4}/);
+  assertFailed(await cli("settings test webhook"), 1, /webhook-\w{4}, webhook-\w{4}/);
   await output("settings set notifications null");
 });
 

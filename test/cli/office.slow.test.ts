@@ -284,7 +284,6 @@ test("network looks up a host by its MAC address, IP address or name", async (co
     "/v1/network?mac=00%3A00%3A5e%3A00%3A53%3A01": [PRINTER],
     "/v1/network?ip=192.0.2.9": [PRINTER],
     "/v1/network?name=Printer": [PRINTER],
-    "/v1/network?name=Bob": [GONE, UNSEEN],
     "*": [],
   });
   const network = (...words: string[]) => run(["network", ...words, "--node", url]);
@@ -298,7 +297,6 @@ test("network looks up a host by its MAC address, IP address or name", async (co
     1,
     /No known host has the address 192\.0\.2\.77/,
   );
-  assertFailed(await network("rename", "Bob", "Phone"), 1, /matches several hosts/);
 });
 
 test("a command fails if the node's response has an unexpected shape", async (context) => {

@@ -7,6 +7,8 @@ const WORD_LENGTH_MAX = 64;
 /** A suggestion may differ by up to two edits, but by no more than one for every three letters. */
 const EDITS_MAX = 2;
 const LETTERS_PER_EDIT = 3;
+/** How many names an error lists. */
+const LISTED_MAX = 20;
 
 /** Returns the known word that is closest to a misspelled one, or undefined if none is close. */
 export function nearest(word: string, known: readonly string[]): string | undefined {
@@ -18,7 +20,7 @@ export function nearest(word: string, known: readonly string[]): string | undefi
   for (const candidate of known) {
     if (Math.abs(candidate.length - word.length) >= bestEdits) continue;
 
-    const edits = editDistance(word.toLowerCase(), candidate);
+    const edits = editDistance(word.toLowerCase(), candidate.toLowerCase());
     if (edits < bestEdits) {
       best = candidate;
       bestEdits = edits;
@@ -33,5 +35,7 @@ export function unknownName(what: string, wanted: string, names: readonly string
   const near = nearest(wanted, names);
   if (near) return `${unknown} Did you mean "${near}"?`;
   if (names.length === 0) return `${unknown} None have been added yet.`;
-  return `${unknown} Choose from: ${names.join(", ")}.`;
+
+  const more = names.length > LISTED_MAX ? " and more" : "";
+  return `${unknown} Choose from: ${names.slice(0, LISTED_MAX).join(", ")}${more}.`;
 }

@@ -7,7 +7,7 @@ import { oncePer } from "#base/once-per";
 import { refusal, refusedWrite } from "#base/problems/refusals";
 import { err, ok, type Result } from "#base/result";
 import type { WriteRefusal } from "#base/service";
-import { isCalled } from "#base/text/readable-id";
+import { matchNamed } from "#base/text/find-named";
 import type { Millis } from "#base/time/time";
 import { HOUR_MS } from "#base/time/time";
 import { BY_MQTT } from "#feature/author";
@@ -56,12 +56,14 @@ export class Actuators {
    */
   find(room: string, actuator: string): Result<ActuatorView, WriteRefusal> {
     const inRoom = this.all().filter((view) => view.room === room);
-    // Try the ID, then the name, then the kind, and use the first field that has any matches.
-    const [first, second] =
-      (["actuator", "name", "kind"] as const)
-        .map((field) => inRoom.filter((view) => isCalled(view[field], actuator)))
-        .find((found) => found.length > 0) ?? [];
-    if (first !== undefined && second === undefined) return ok(first);
+    const named = inRoom.map((view) => ({
+      view,
+      id: view.actuator,
+      name: view.name,
+      labels: [view.actuator, view.kind],
+    }));
+    const [first, second] = matchNamed(named, actuator);
+    if (first !== undefined && second === undefined) return ok(first.view);
 
     const known = inRoom.map((view) => `"${view.name}" (ID: ${view.actuator})`).join(", ");
     const roomName = this.context.use(roomsFeature).nameOf(room);

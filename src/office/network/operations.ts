@@ -4,6 +4,7 @@
 import * as v from "valibot";
 import { refusal } from "#base/problems/refusals";
 import { mergePatch } from "#base/settings/values";
+import { matchNamed } from "#base/text/find-named";
 import { audienceOf, meets } from "#feature/caller";
 import { list, optionalField, textParameter } from "#feature/fields";
 import { listOperations } from "#feature/list-operations";
@@ -11,7 +12,7 @@ import type { Call, Operation } from "#feature/operation";
 import { operation, Refused } from "#feature/operation";
 import { parseHostIp } from "#firmware-bridge/network/arp-table";
 import { labelChange } from "./changes.ts";
-import { macParameter } from "./mac-parameter.ts";
+import { findMac, macParameter, nameHost } from "./find-host.ts";
 import type { Network } from "./network.ts";
 import { checkSeesPeople, hostFor } from "./privacy.ts";
 import {
@@ -23,6 +24,8 @@ import {
 } from "./schemas.ts";
 import { personKey } from "./shared/person-name.ts";
 import { labelTable } from "./tables.ts";
+
+const params = v.object({ mac: macParameter });
 
 export const networkOperations: readonly Operation<Network>[] = [
   operation({
@@ -43,6 +46,7 @@ export const networkOperations: readonly Operation<Network>[] = [
     run: ({ query: { mac, ip, name }, caller }, network) => {
       checkSeesPeople(caller);
 
+      const wantedMac = mac && findMac(mac, caller, network);
       // `personKey` ignores case, accents and extra spaces.
       const matchesName = (text = "") =>
         text !== "" && personKey(text).includes(personKey(name ?? ""));
@@ -50,7 +54,7 @@ export const networkOperations: readonly Operation<Network>[] = [
       const hosts = network
         .list()
         .map((host) => hostFor(audienceOf(caller), host))
-        .filter((host) => mac === undefined || host.mac === mac)
+        .filter((host) => mac === undefined || host.mac === wantedMac)
         .filter((host) => ip === undefined || host.ips.includes(parseHostIp(ip) ?? ""));
       if (name === undefined) return hosts;
 
@@ -58,18 +62,20 @@ export const networkOperations: readonly Operation<Network>[] = [
       const byGivenName = hosts.filter((host) =>
         [host.name, host.person, host.node_name, host.device].some(matchesName),
       );
-      return [
-        ...new Set([...byGivenName, ...hosts.filter(({ found }) => matchesName(found?.name))]),
-      ];
+      const byOtherName = hosts.filter(
+        (host) => matchesName(host.found?.name) || matchNamed([nameHost(host)], name).length > 0,
+      );
+      return [...new Set([...byGivenName, ...byOtherName])];
     },
   }),
   operation({
     at: "GET /v1/network/{mac}",
     summary: "Get a host",
-    params: v.object({ mac: macParameter }),
+    params,
+    resolveParams,
     returns: hostSchema,
     versionOf: labelVersion,
-    answers: { 404: "There is no host with this MAC address." },
+    answers: { 404: "There is no host with this address or name." },
     run: ({ params, caller }, network) => {
       checkSeesPeople(caller);
 
@@ -84,7 +90,8 @@ export const networkOperations: readonly Operation<Network>[] = [
     at: "PUT /v1/network/{mac}",
     summary: "Name a host, and choose whether to watch it",
     needs: "admin",
-    params: v.object({ mac: macParameter }),
+    params,
+    resolveParams,
     body: hostLabelBody,
     versionOf: labelVersion,
     answers: { 204: "The changes were saved.", 409: "A personal device can't be watched." },
@@ -94,7 +101,8 @@ export const networkOperations: readonly Operation<Network>[] = [
     at: "PATCH /v1/network/{mac}",
     summary: "Update a host's name, or whether it is watched, with a JSON Merge Patch",
     needs: "admin",
-    params: v.object({ mac: macParameter }),
+    params,
+    resolveParams,
     body: hostPatchBody,
     versionOf: labelVersion,
     answers: {
@@ -116,7 +124,8 @@ export const networkOperations: readonly Operation<Network>[] = [
     at: "DELETE /v1/network/{mac}",
     summary: "Remove a host's name, and stop watching the host",
     needs: "admin",
-    params: v.object({ mac: macParameter }),
+    params,
+    resolveParams,
     versionOf: labelVersion,
     answers: { 204: "The name was removed, and the host is no longer watched." },
     run: ({ params, caller }) => caller.change([labelChange(params.mac)]),
@@ -129,6 +138,10 @@ export const networkOperations: readonly Operation<Network>[] = [
     read: (_, network: Network) => network.subnets(),
   }),
 ];
+
+function resolveParams({ params, caller }: Call<{ mac: string }>, network: Network) {
+  return { mac: findMac(params.mac, caller, network) };
+}
 
 /**
  * Returns the label from which a host's ETag is computed. A name can be private, so only

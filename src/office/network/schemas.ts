@@ -119,6 +119,12 @@ export function foundNameText({ name, source }: FoundName): string {
   return `${name} (${SOURCE_TEXTS[source] ?? source})`;
 }
 
+/** Lists all of a host's names as commands show them. */
+export function labelsOfHost({ name, node_name: pi, device, router, found }: HostDocument) {
+  const given = [name, pi && `${pi} (Pi)`, device && `${device} (device)`, router && "router"];
+  return [...given, found && foundNameText(found)].flatMap((label) => label || []);
+}
+
 /** A host on the office network: one MAC address. */
 export const hostSchema = v.object({
   mac: v.string(),

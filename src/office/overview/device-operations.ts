@@ -4,6 +4,7 @@
 import * as v from "valibot";
 import { refusal } from "#base/problems/refusals";
 import { mappingOf, mergePatch, type Values } from "#base/settings/values";
+import { matchNamed } from "#base/text/find-named";
 import { newId } from "#base/text/readable-id";
 import { type Caller, meets } from "#feature/caller";
 import type { FeatureContext } from "#feature/feature";
@@ -14,6 +15,7 @@ import type { Replica } from "#mesh/protocol/replica/replica";
 import { enteredDeviceChanges, RESERVED_DEVICE_IDS } from "../devices/changes.ts";
 import { type Device, isDeviceIdTaken, officeDevices } from "../devices/devices.ts";
 import { devicesFeature } from "../devices/feature.ts";
+import { findDeviceId, listNamedDevices } from "../devices/find-device.ts";
 import { addRefusals } from "../devices/refused-values.ts";
 import {
   type DeviceDetailsDocument,
@@ -36,17 +38,12 @@ import { findOrAddRoom } from "../rooms/room-lifecycle.ts";
 const tag = "Devices";
 const params = v.object({
   id: described(
-    v.pipe(
-      textParameter("desk"),
-      v.regex(
-        DEVICE_ID_PATTERN,
-        'An ID can have up to 40 lower-case letters, digits, "-" and "_".',
-      ),
-    ),
-    "The ID of a device.",
+    textParameter("desk"),
+    "The ID or name of a device. If several devices have this name, the request fails with " +
+      "status 422.",
   ),
 });
-const NO_SUCH_DEVICE = "There is no device with this ID.";
+const NO_SUCH_DEVICE = "There is no device with this ID or name.";
 const CONFLICT = "Another device already uses this pin, address or relay.";
 const INVALID = "A setting is invalid. See the `errors` field for details.";
 
@@ -68,7 +65,8 @@ export const deviceOperations: readonly Operation[] = [
     at: "GET /v1/devices/{id}",
     tag,
     summary: "Get a device",
-    params: v.object({ id: textParameter("climate") }),
+    params,
+    resolveParams,
     returns: deviceDetailsSchema,
     versionOf: deviceVersion,
     answers: { 404: NO_SUCH_DEVICE },
@@ -104,10 +102,16 @@ export const deviceOperations: readonly Operation[] = [
     summary: "Replace a device's settings, or add a device with this ID",
     needs: "admin",
     params,
+    resolveParams: resolveParamsOfPut,
     body: deviceBody,
     returns: deviceDetailsSchema,
     versionOf: deviceVersion,
-    answers: { 200: "The updated device.", 201: "The new device.", 409: CONFLICT, 422: INVALID },
+    answers: {
+      200: "The updated device.",
+      201: "The new device.",
+      409: CONFLICT,
+      422: INVALID,
+    },
     run: (call) => saveDevice(call, call.params.id, call.body),
   }),
   operation({
@@ -116,6 +120,7 @@ export const deviceOperations: readonly Operation[] = [
     summary: "Update a device's settings with a JSON Merge Patch",
     needs: "admin",
     params,
+    resolveParams,
     body: devicePatchBody,
     returns: deviceDetailsSchema,
     versionOf: deviceVersion,
@@ -135,6 +140,7 @@ export const deviceOperations: readonly Operation[] = [
     summary: "Remove a device",
     needs: "admin",
     params,
+    resolveParams,
     versionOf: deviceVersion,
     answers: {
       204:
@@ -147,6 +153,19 @@ export const deviceOperations: readonly Operation[] = [
       caller.change([deviceTable.change(knownDevice(context.replica, params.id).id)]),
   }),
 ];
+
+function resolveParams({ params, context }: Call<{ id: string }>) {
+  return { id: findDeviceId(context.replica, params.id) };
+}
+
+/** A text that is a valid ID is never read as a name, because it may be meant for a new device. */
+function resolveParamsOfPut(call: Call<{ id: string }>) {
+  const { id } = call.params;
+  if (DEVICE_ID_PATTERN.test(id)) return call.params;
+  if (matchNamed(listNamedDevices(call.context.replica), id).length > 0) return resolveParams(call);
+
+  throw new Refused(400, 'An ID can have up to 40 lower-case letters, digits, "-" and "_".');
+}
 
 /** Stores the settings of a device, after resolving the names of its Pi and its room. */
 async function saveDevice({ caller, context }: Call, id: string, given: Values) {

@@ -18,7 +18,6 @@ import {
   sortByOwnTime,
   valueAndAge,
 } from "#base/readings/measurement";
-import { isCalled } from "#base/text/readable-id";
 import type { Millis } from "#base/time/time";
 import { type Caller, meets } from "#feature/caller";
 import type { FeatureContext } from "#feature/feature";
@@ -30,7 +29,7 @@ import { devicesFeature } from "../devices/feature.ts";
 import { noteRefusal } from "../devices/refused-values.ts";
 import { hasCapacityForDoors } from "../rooms/door-counter.ts";
 import { roomsFeature } from "../rooms/feature.ts";
-import { addressOfReading } from "../rooms/identity/room-of-reading.ts";
+import { type Address, addressOfReading } from "../rooms/identity/room-of-reading.ts";
 import { reachesRoom } from "../rooms/permissions.ts";
 import { findOrCreateRoom } from "../rooms/room-of-request.ts";
 import { type PushedItem, parsePushedItem, type SentReading } from "../rooms/shared/pushed-item.ts";
@@ -42,7 +41,6 @@ import { officeMeasurements } from "../settings/tables.ts";
 
 /** The status of a value that wasn't stored, but that doesn't make its request fail. */
 const SKIPPED = 202;
-const LISTED_SENSORS_MAX = 20;
 /** Matches a time of day that isn't followed by a zone. */
 const WITHOUT_ZONE = /[T ]\d+:[\d:.]+$/;
 const OUTSIDE_TOKEN_PLACE =
@@ -110,7 +108,7 @@ export class PushRequest {
     const rooms = this.context.use(roomsFeature);
     const { sensors, pushed } = this.context.use(sensorsFeature);
     const address = addressOfReading(item, rooms, (name) => pushed.find(name));
-    const { id: sensor } = pushSensorCalled(address.sensor, pushed, this.caller);
+    const { id: sensor } = findPushSensor(address, pushed, this.caller);
     this.checkPlace(this.context.use(devicesFeature).roomOf(sensor));
     // Naming an unknown room creates it. So check the name first, to keep a limited token from
     // creating a room, and check again once the name has been resolved to a key.
@@ -209,26 +207,13 @@ function explainAge({ at, ageMs = 0 }: SentMeasurement & { ageMs?: Millis }, now
   );
 }
 
-function pushSensorCalled(idOrName: string, pushed: PushedSensors, caller: Caller): Device {
-  const found = pushed.find(idOrName);
-  if (found !== undefined) return found;
+function findPushSensor({ sensor, room }: Address, pushed: PushedSensors, caller: Caller): Device {
+  const found = pushed.find(sensor, room);
+  if (found.ok || meets(caller, "view")) return orRefuse(found);
+
   // Don't reveal the other sensors to a caller who may only send readings.
-  if (!meets(caller, "view")) {
-    throw new Refused(
-      404,
-      `There is no push sensor called "${idOrName}". Ask an administrator for the sensor's ID.`,
-    );
-  }
-
-  const namesakes = pushed.all().filter(({ name }) => isCalled(name, idOrName));
-  if (namesakes.length > 1) {
-    const choices = namesakes.map(({ id }) => id).join(", ");
-    throw new Refused(422, `Several sensors have this name. Use one of their IDs: ${choices}.`);
-  }
-
-  const ids = pushed.all().map(({ id }) => id);
-  const list = ids.slice(0, LISTED_SENSORS_MAX).join(", ");
-  const more = ids.length > LISTED_SENSORS_MAX ? " and more" : "";
-  const advice = list === "" ? "Add one on the Devices page." : `The office has: ${list}${more}.`;
-  throw new Refused(404, `There is no push sensor called "${idOrName}". ${advice}`);
+  throw new Refused(
+    404,
+    `There is no push sensor called "${sensor}". Ask an administrator for the sensor's ID.`,
+  );
 }

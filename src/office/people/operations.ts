@@ -17,7 +17,7 @@ import type { Operation } from "#feature/operation";
 import { Encoded, operation, Refused } from "#feature/operation";
 import { PLACE_ANSWERS, placeFilter, placeParameters } from "#feature/place-filter";
 import type { Replica } from "#mesh/protocol/replica/replica";
-import { macParameter } from "../network/mac-parameter.ts";
+import { findMac, macParameter } from "../network/find-host.ts";
 import { checkSeesPeople } from "../network/privacy.ts";
 import { PERSON_PATTERN, phoneCode } from "../network/schemas.ts";
 import { phoneTable } from "../network/tables.ts";
@@ -103,7 +103,8 @@ export const peopleOperations: readonly Operation<People>[] = [
         "or laptop.",
       422: "The name is not valid.",
     },
-    run: ({ params: { person: name, mac }, query, caller, context }) => {
+    run: ({ params: { person: name, mac: host }, query, caller, context }, { network }) => {
+      const mac = findMac(host, caller, network);
       const code = query.code ?? phoneTable.get(context.replica, mac)?.code;
       return caller.change([phoneChange(mac, name, code)]);
     },
@@ -114,9 +115,10 @@ export const peopleOperations: readonly Operation<People>[] = [
     needs: "view",
     params: personHostParams,
     answers: { 204: "The personal device was removed." },
-    run: async ({ params: { person: name, mac }, caller, context }) => {
+    run: async ({ params: { person: name, mac: host }, caller, context }, { network }) => {
       await checkMayLookUp(caller, name);
 
+      const mac = findMac(host, caller, network);
       const isRegistered = phonesOf(context.replica, name).some(({ key }) => key === mac);
       if (isRegistered) await caller.change([phoneChange(mac)]);
     },

@@ -9,6 +9,7 @@ import { encodedJson, operation, orRefuse } from "#feature/operation";
 import type { Requester } from "#feature/permission";
 import { PLACE_ANSWERS, placeParameters, selectRooms } from "#feature/place-filter";
 import { compareTexts } from "#mesh/protocol/crdt/lattice";
+import { findDeviceId } from "../devices/find-device.ts";
 import { deviceOfSensor } from "../devices/shared/device-id.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { PLACE_FIELDS, plainName } from "./identity/namesakes.ts";
@@ -33,7 +34,7 @@ export const roomOperations: readonly Operation<Rooms>[] = [
       ),
       device: optionalField(
         textParameter("climate"),
-        "Only include readings from the device with this ID.",
+        "Only include readings from the device with this ID or name.",
       ),
     }),
     returns: list(readingSchema),
@@ -43,6 +44,7 @@ export const roomOperations: readonly Operation<Rooms>[] = [
       // look up that room's readings.
       const selected = selectRooms(place, context);
       const [onlyRoom] = selected?.size === 1 ? selected : [];
+      const deviceId = device && findDeviceId(context.replica, device);
       const nodes = node === undefined ? [] : context.use(nodesFeature).list();
       const wantedNodeIds = new Set([
         node === "self" ? context.self : node,
@@ -52,7 +54,7 @@ export const roomOperations: readonly Operation<Rooms>[] = [
       const matching = (onlyRoom === undefined ? rooms.readings() : rooms.readingsIn(onlyRoom))
         .filter((reading) => selected === undefined || selected.has(reading.room))
         .filter((reading) => kind === undefined || reading.kind === kind)
-        .filter((reading) => device === undefined || deviceOfSensor(reading.sensorKey) === device)
+        .filter((reading) => !deviceId || deviceOfSensor(reading.sensorKey) === deviceId)
         .filter((reading) => node === undefined || wantedNodeIds.has(reading.node));
       return encodedJson(readingsJson(matching.sort(compareForListing)));
     },

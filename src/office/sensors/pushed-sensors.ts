@@ -9,12 +9,14 @@
 // the device's ID, such as `desk`, or the ID and a part, such as `desk.left`.
 
 import { isAlarmKind } from "#base/readings/kind";
-import type { Service } from "#base/service";
-import { isCalled } from "#base/text/readable-id";
+import { ok, type Result } from "#base/result";
+import type { Service, WriteRefusal } from "#base/service";
+import { findNamed, matchNamed } from "#base/text/find-named";
 import { type Millis, SECOND_MS } from "#base/time/time";
 import type { Entry } from "#mesh/protocol/replica/entry";
 import type { HeldEntry } from "#mesh/protocol/replica/origin-state";
 import { type Device, isPushed, officeDevices, pushedPis } from "../devices/devices.ts";
+import { listNamedDevices } from "../devices/find-device.ts";
 import type { Devices } from "../devices/served-devices.ts";
 import { deviceOfSensor } from "../devices/shared/device-id.ts";
 import {
@@ -45,24 +47,22 @@ export class PushedSensors implements Service {
     this.devices.every(SECOND_MS, () => this.tidy());
   }
 
-  /** Returns all push sensors in the office. */
-  all(): readonly Device[] {
-    return [...officeDevices(this.devices.context.replica).values()].filter(isPushed);
-  }
-
   /**
-   * Finds a push sensor by ID, or otherwise by name. The name must be unique on this Pi or in the
-   * whole office.
+   * Finds a push sensor by its ID or name. Among several with the name, it prefers the only one in
+   * `room`, and then the only one on this Pi. An error can name other sensors.
    */
-  find(idOrName: string): Device | undefined {
+  find(idOrName: string, room?: string): Result<Device, WriteRefusal> {
     const { replica, self } = this.devices.context;
     const withId = officeDevices(replica).get(idOrName);
-    if (isPushed(withId)) return withId;
+    if (withId && isPushed(withId)) return ok(withId);
 
-    const named = this.all().filter(({ name }) => isCalled(name, idOrName));
-    const local = named.filter(({ pi }) => pi === self);
-    if (local.length === 1) return local[0];
-    return named.length === 1 ? named[0] : undefined;
+    const all = listNamedDevices(replica).filter((device) => isPushed(device));
+    const named = matchNamed(all, idOrName);
+    const nearby = [
+      named.filter((sensor) => sensor.room === room),
+      named.filter(({ pi }) => pi === self),
+    ];
+    return findNamed(nearby.find(({ length }) => length === 1) ?? all, idOrName, "push sensor");
   }
 
   /** Opens these sensors on this Pi, and resolves when it can accept their readings. */

@@ -61,10 +61,7 @@ test("a device keeps one history across rooms and Pis, even after its first Pi i
   await office.run(5_000);
   assert.ok(attic.context.replica.isRetired(lab.host.id));
   assert.deepEqual((await values(attic, query)).slice(0, 3), [20, 15, 24]);
-  await assert.rejects(
-    values(attic, "device=chair&kind=co2"),
-    /There is no device with the ID "chair"/,
-  );
+  await assert.rejects(values(attic, "device=chair&kind=co2"), /There is no device "chair"/);
 });
 
 test("a room's chart combines sensors like its current value, and each channel has a chart too", async (context) => {

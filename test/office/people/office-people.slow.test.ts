@@ -131,11 +131,7 @@ test("a device has only one owner, and a person's name has only one spelling", a
   assert.match(withPrivateMac.stdout, /private MAC address/);
 
   assertFailed(await cli(first, "people", "add", "Ana"), 2, /The argument <mac> is missing/);
-  assertFailed(
-    await cli(first, "people", "add", "Ana", "phone"),
-    2,
-    /"phone" is not a valid MAC address/,
-  );
+  assertFailed(await cli(first, "people", "add", "Ana", "phone"), 1, /There is no host "phone"/);
   assertFailed(await cli(first, "people", "add", "\u0007", MAC), 1, /letters/);
   assertFailed(await cli(first, "people", "remove", "02:00:00:00:00:99"), 1, /isn't registered/);
   assert.equal(await first.status("/v1/me"), 404);

@@ -5,9 +5,9 @@ import { isIP } from "node:net";
 import { EXIT, ExitError } from "#base/exit";
 import { canonicalMac, parseMac } from "#base/mac";
 import {
-  foundNameText,
   type HostDocument,
   hostSchema,
+  labelsOfHost,
   newestFirst,
   type SubnetDocument,
   subnetSchema,
@@ -109,7 +109,7 @@ async function hostsText(cli: Cli, hosts: readonly HostDocument[]): Promise<stri
   return cli.table(hosts, [
     { title: "MAC", cell: (host) => host.mac },
     { title: "IP", cell: (host) => addressesOf(host, hosts.length) },
-    { title: "NAME", cell: nameOf },
+    { title: "NAME", cell: (host) => labelsOfHost(host).join(", ") },
     { title: "PERSON", cell: (host) => host.person ?? "" },
     { title: "VENDOR", cell: makerOf, dropRank: 2 },
     { title: "FIRST SEEN", cell: (host) => firstSeen(host, zone), dropRank: 3 },
@@ -125,12 +125,6 @@ function addressesOf({ ip, ips }: HostDocument, hostCount: number): string {
   if (ip === null) return "-";
   if (hostCount === 1) return ips.join(" ");
   return ips.length > 1 ? `${ip} +${ips.length - 1}` : ip;
-}
-
-/** Lists all of a host's names. `found` is a name that was discovered on the network. */
-function nameOf({ name, node_name: pi, device, router, found }: HostDocument): string {
-  const given = [name, pi && `${pi} (Pi)`, device && `${device} (device)`, router && "router"];
-  return [...given, found && foundNameText(found)].filter(Boolean).join(", ");
 }
 
 function makerOf({ maker, private_address }: HostDocument): string {
@@ -214,22 +208,11 @@ function describeCoverage({ state, scanned_by_name: scanner, node_names }: Subne
 type NamedHost = Pick<HostDocument, "mac" | "name" | "watched">;
 
 /** Finds the host to change. A MAC address is accepted even if no Pi has seen it yet. */
-async function findSingleHost(cli: Cli, text: string): Promise<NamedHost> {
-  const found = await lookUp(cli, text);
-  const exact = found.filter(({ name }) => name?.toLowerCase() === text.toLowerCase());
-  const [host, ...others] = exact.length > 0 ? exact : found;
-  if (host !== undefined && others.length > 0) {
-    const macs = [host, ...others].map(({ mac }) => mac).join(", ");
-    throw new ExitError(
-      EXIT.failed,
-      `"${text}" matches several hosts. Use one of these MAC addresses instead: ${macs}.`,
-    );
-  }
-  if (host !== undefined) return host;
-
+export async function findSingleHost(cli: Cli, text: string): Promise<NamedHost> {
   const mac = parseMac(text);
-  if (mac === undefined) throw await notFound(cli, text);
-  return { mac };
+  if (mac === undefined) return cli.api.get(`/v1/network/${encodeURIComponent(text)}`, hostSchema);
+
+  return (await lookUp(cli, mac))[0] ?? { mac };
 }
 
 async function findNamedHost(

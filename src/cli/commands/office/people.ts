@@ -11,6 +11,7 @@ import { forShell, localTime, type Zone } from "../../format.ts";
 import { apiAction, apiCommand, type CommandFile } from "../../options.ts";
 import { roomNames } from "../../room-names.ts";
 import type { Cell } from "../../table.ts";
+import { findSingleHost } from "./network.ts";
 import { whyUnknown } from "./unknown-reason.ts";
 
 export const commands = {
@@ -20,7 +21,7 @@ export const commands = {
     const action = apiAction(command);
     action("add", "register a person's phone or laptop", "Ana 3c:22:fb:01:02:03")
       .argument("<name>", "the person's name")
-      .argument("<mac>", "the MAC address of their phone or laptop")
+      .argument("<mac>", "the MAC address, IP address or name of their phone or laptop")
       .action(run(add));
     action("remove", "remove a person, or one of their phones or laptops", "Ana")
       .argument("<name-or-mac>", "the person's name, or the MAC address of a phone or laptop")
@@ -106,7 +107,7 @@ function notes(person: PersonDocument): string {
 }
 
 async function add(cli: Cli, name: string, mac: string): Promise<void> {
-  const device = requireMac(mac);
+  const device = parseMac(mac) ?? (await findSingleHost(cli, mac)).mac;
   const code = Array.from({ length: CODE_DIGITS }, () => randomInt(10)).join("");
   await cli.api.send("PUT", `${pathOf(name)}/hosts/${device}?code=${code}`);
 
@@ -169,12 +170,4 @@ async function removeDevice(cli: Cli, mac: string): Promise<void> {
 
 function ownerOf(people: readonly PersonDocument[], mac: string): string | undefined {
   return people.find(({ hosts }) => hosts.some((device) => device.mac === mac))?.person;
-}
-
-function requireMac(text: string): string {
-  const mac = parseMac(text);
-  if (mac !== undefined) return mac;
-  const example =
-    "Use the Wi-Fi address from the phone's or laptop's settings, such as 3c:22:fb:01:02:03.";
-  throw new ExitError(EXIT.usage, `"${text}" is not a valid MAC address. ${example}`);
 }

@@ -6,7 +6,7 @@ import { resolve } from "node:path";
 import { stringify } from "csv-stringify/sync";
 import { unitOf } from "#base/readings/kind";
 import { valueAndAge } from "#base/readings/measurement";
-import { isCalled } from "#base/text/readable-id";
+import { matchNamed } from "#base/text/find-named";
 import { messageOf } from "#base/time/deadline";
 import type { DeviceDocument } from "#office/devices/schemas";
 import type { SentReading } from "#office/rooms/shared/pushed-item";
@@ -65,7 +65,7 @@ export class Backlog {
     if (!measured.ok || passage !== undefined) return undefined;
 
     const { value, ageMs = 0 } = measured.value;
-    const device = this.devices.find(({ id, name }) => id === sensor || isCalled(name, sensor));
+    const [device] = matchNamed(this.devices, sensor);
     return {
       time: new Date(nowMs - ageMs).toISOString(),
       room: reading.room ?? device?.room ?? "",

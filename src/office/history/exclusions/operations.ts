@@ -4,7 +4,6 @@
 import * as v from "valibot";
 import { refusal } from "#base/problems/refusals";
 import type { Kind } from "#base/readings/kind";
-import { isCalled } from "#base/text/readable-id";
 import type { Millis } from "#base/time/time";
 import { zonedText } from "#base/time/zoned-text";
 import type { FeatureContext } from "#feature/feature";
@@ -13,17 +12,14 @@ import { listOperations } from "#feature/list-operations";
 import { type Operation, operation, Refused } from "#feature/operation";
 import { newId } from "../../access/credentials.ts";
 import { EXAMPLE_ID } from "../../access/schemas.ts";
-import { officeDevices } from "../../devices/devices.ts";
 import { deviceOfSensor } from "../../devices/shared/device-id.ts";
 import { officeWallMs } from "../../nodes/office-clock.ts";
 import { filterByPeriod, parseBound } from "../../settings/period.ts";
 import { officeWeek } from "../../settings/week.ts";
 import type { History } from "../history.ts";
+import { findRecordedDevice, listSeries } from "../recorded-devices.ts";
 import { type ExclusionDocument, exclusionBody, exclusionSchema } from "../schemas.ts";
 import { type Exclusion, exclusionTable } from "../tables.ts";
-
-/** An error message suggests at most this many removed devices. */
-const SUGGESTED_DEVICES_MAX = 20;
 
 export const exclusionOperations: readonly Operation<History>[] = [
   ...listOperations<History, typeof exclusionSchema>({
@@ -52,7 +48,7 @@ export const exclusionOperations: readonly Operation<History>[] = [
     },
     run: async ({ body, caller, context }, history) => {
       const { kind, note } = body;
-      const device = resolveDeviceId(body.device, context, history);
+      const device = findRecordedDevice(body.device, context, history);
       if (kind !== undefined) checkKind(device, kind, history);
 
       const id = newId(context);
@@ -84,32 +80,6 @@ export const exclusionOperations: readonly Operation<History>[] = [
 function exclusionDocument(id: string, exclusion: Exclusion): ExclusionDocument {
   const { device, kind = null, fromMs, toMs, zone, note = null } = exclusion;
   return { id, device, kind, from: instant(fromMs), to: instant(toMs), time_zone: zone, note };
-}
-
-/**
- * Returns the ID of the device that has this ID or name. The ID of a removed device is accepted if
- * the device has a history. Throws `Refused` unless exactly one device matches.
- */
-function resolveDeviceId(text: string, { replica }: FeatureContext, history: History): string {
-  const devices = officeDevices(replica);
-  const recorded = new Set(listSeries(history).map(({ sensor }) => deviceOfSensor(sensor)));
-  if (devices.has(text) || recorded.has(text)) return text;
-
-  const named = [...devices.values()].filter(({ name }) => isCalled(name, text));
-  const [first, second] = named;
-  if (first !== undefined && second === undefined) return first.id;
-  if (second !== undefined) {
-    const ids = named.map(({ id }) => id).join(", ");
-    throw new Refused(422, `Several devices have this name. Use one of their IDs: ${ids}.`);
-  }
-
-  const removed = [...recorded].filter((id) => !devices.has(id)).slice(-SUGGESTED_DEVICES_MAX);
-  const suggestion =
-    removed.length > 0 ? `, or use the ID of a removed device: ${removed.join(", ")}` : "";
-  throw new Refused(
-    404,
-    `There is no device called "${text}". Choose one from the list of devices${suggestion}.`,
-  );
 }
 
 /** Throws `Refused` if the device has a history, but no readings of this kind. */
@@ -147,9 +117,4 @@ function parsePastPeriod(
   }
   if (fromMs >= toMs) throw new Refused(422, refusal("period-reversed"));
   return { fromMs, toMs, zone };
-}
-
-/** Lists both the measured and the imported series. */
-function listSeries({ days, imports }: History) {
-  return [...days.series(), ...imports.charts.listSeries()];
 }

@@ -5,6 +5,7 @@
 // `sales`, and another room can take the name "Sales". A room's default sensor is the push sensor
 // that is named after it, such as `script-sales`. `sensorOfRoom` returns that ID.
 
+import type { Result } from "#base/result";
 import { nameOfRoomKey, roomKey } from "#base/text/room-name";
 import type { Device } from "../../devices/devices.ts";
 import { sensorOfRoom } from "../../devices/shared/script-sensor.ts";
@@ -14,7 +15,7 @@ import { checkNotDeleted } from "../room-lifecycle.ts";
 import { findUnambiguousRoom } from "./ambiguity.ts";
 import { plainName } from "./namesakes.ts";
 
-interface Address {
+export interface Address {
   readonly sensor: string;
   readonly room?: string;
 }
@@ -26,11 +27,12 @@ interface Address {
 export function addressOfReading(
   { sensor, room: text }: Address,
   rooms: Rooms,
-  findDevice: (sensor: string) => Device | undefined,
+  findDevice: (sensor: string) => Result<Device, unknown>,
 ): Address {
   if (text === undefined) return { sensor };
 
-  const sensorRoom = findDevice(sensor)?.room;
+  const device = findDevice(sensor);
+  const sensorRoom = device.ok ? device.value.room : undefined;
   const isDefaultSensor = sensor === sensorOfRoom(text);
   if (sensorRoom === text && !isDefaultSensor) return { sensor, room: sensorRoom };
 

@@ -1,11 +1,17 @@
-// Rules and devices refer to rooms. People write names there, but only keys are stored, so that a
-// later rename, or a second room of the same name, can't change which room is meant.
+// Rules, destinations and devices refer to rooms, and a rule can refer to a sensor. People write
+// names there, but only keys are stored, so that a later rename, or a second room of the same name,
+// can't change what is meant.
 
 import type { Change } from "#base/change";
 import { mistakeAt, refusal } from "#base/problems/refusals";
-import { isMapping } from "#base/settings/values";
+import { isName } from "#base/readings/reading";
+import { isMapping, type Values } from "#base/settings/values";
+import { findNamed } from "#base/text/find-named";
 import { roomKey } from "#base/text/room-name";
 import { Refused } from "#feature/operation";
+import type { Replica } from "#mesh/protocol/replica/replica";
+import { isDeletedDevice } from "../../devices/devices.ts";
+import { listNamedDevices } from "../../devices/find-device.ts";
 import { deviceTable } from "../../devices/tables.ts";
 import { settingsTable } from "../../settings/tables.ts";
 import { findRoom } from "../find-room.ts";
@@ -35,12 +41,12 @@ export function roomsAfter(changes: readonly Change[], rooms: readonly KnownRoom
 }
 
 /**
- * Replaces the names of rooms in rules and devices by their keys. Throws `Refused` with 409 for a
- * name that several rooms have, and with 422 for the former name of a room.
+ * Replaces the names of rooms and sensors by their keys. Throws `Refused` with 409 for a name
+ * that several rooms have, and with 422 for a room's former name or a sensor that isn't found.
  */
 export function withRoomKeys(
   changes: readonly Change[],
-  office: Pick<Rooms, "known" | "isDeleted">,
+  office: Pick<Rooms, "known" | "isDeleted" | "context">,
 ): readonly Change[] {
   let rooms: readonly KnownRoom[] | undefined;
   return changes.map(({ key, value }) => {
@@ -66,8 +72,15 @@ export function withRoomKeys(
     if (deviceTable.has(key)) return { key, value: resolveRooms(value) };
 
     // A setting's row wraps its content as `{ value }`, so the rule itself is `value.value`.
-    const isRule = settingsTable.keyOf(key)?.startsWith("rules.") && isMapping(value.value);
-    return { key, value: isRule ? { ...value, value: resolveRooms(value.value) } : value };
+    const setting = settingsTable.keyOf(key) ?? "";
+    const { value: content } = value;
+    if (/^notifications\..+\.rooms$/.test(setting) && Array.isArray(content)) {
+      return { key, value: { ...value, value: content.map((name) => toRoomKey("value", name)) } };
+    }
+    if (!setting.startsWith("rules.") || !isMapping(content)) return { key, value };
+
+    const rule = withSensorId(content, changes, office.context.replica);
+    return { key, value: { ...value, value: resolveRooms(rule) } };
   });
 }
 
@@ -115,4 +128,21 @@ function storedKey(
 
   const why = refusal("room-renamed", { name: text, current: String(renamed.name) });
   throw new Refused(422, why, [mistakeAt(errorPath, why)]);
+}
+
+/**
+ * Replaces the name of a rule's sensor by its ID. A text that looks like an ID is kept if the
+ * changes add that device, or unless one device matches, because a rule may precede its sensor.
+ */
+function withSensorId(rule: Values, changes: readonly Change[], replica: Replica): Values {
+  const { sensor } = rule;
+  if (typeof sensor !== "string") return rule;
+
+  if (changes.some(({ key }) => deviceTable.keyOf(key) === sensor)) return rule;
+
+  const found = findNamed(listNamedDevices(replica), sensor, "device");
+  if (found.ok && !isDeletedDevice(replica, sensor)) return { ...rule, sensor: found.value.id };
+  if (found.ok || isName(sensor)) return rule;
+
+  throw new Refused(422, found.error.detail);
 }

@@ -1,0 +1,31 @@
+// Finds the device that an API request refers to by its ID, its name or its label.
+
+import { findNamed } from "#base/text/find-named";
+import { orRefuse } from "#feature/operation";
+import type { Replica } from "#mesh/protocol/replica/replica";
+import { nodeName } from "../nodes/node-views.ts";
+import { isDeviceIdTaken, officeDevices } from "./devices.ts";
+
+/** Returns all devices with the labels of their readings, for `findNamed` and `matchNamed`. */
+export function listNamedDevices(replica: Replica) {
+  return [...officeDevices(replica).values()].map((device) => {
+    const pi = nodeName(replica, device.pi);
+    return { ...device, labels: [`${device.name} (${pi})`, `${pi}/${device.name}`] };
+  });
+}
+
+/**
+ * Returns a device's ID. Throws `Refused` unless exactly one device matches. A removed device's ID
+ * is returned as it is, so that a repeated request can't affect another device with that name.
+ * `formerIds` are further IDs to accept and to suggest.
+ */
+export function findDeviceId(
+  replica: Replica,
+  text: string,
+  formerIds: readonly string[] = [],
+): string {
+  if (isDeviceIdTaken(replica, text)) return text;
+
+  const former = formerIds.map((id) => ({ id, name: id }));
+  return orRefuse(findNamed([...listNamedDevices(replica), ...former], text, "device")).id;
+}
