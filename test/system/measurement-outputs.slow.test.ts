@@ -217,11 +217,20 @@ test("no output combines two devices, or shows a key instead of a name", {
     }
   });
 
+  await context.test("the search leads to a device's chart", async () => {
+    await page.goto(`${hall.api}/#/`);
+    await page.getByRole("button", { name: "Search or ask" }).click();
+    await page.keyboard.type("small тонера");
+    await page.getByRole("option", { name: `Small printer · ${NAME}` }).click();
+    await page.getByRole("heading", { name: `Small printer · ${NAME}` }).waitFor();
+  });
+
   await context.test("an imported column gets its own chart", async () => {
     const time = new Date(Date.now() - 7_200_000).toISOString();
     const file = writeConfig(join(folder(context), "past.csv"), `time,${NAME}\n${time},33\n`);
     await run(hall, "history", "import", file, "--room", "copy", "--yes");
 
+    await page.goto("about:blank");
     await page.goto(`${hall.api}/#/room/copy?table=yes`);
     await page.getByRole("button", { name: `${NAME} (imported)` }).click();
     await page.getByRole("cell", { name: /^33\b/ }).first().waitFor();

@@ -2,11 +2,13 @@
 // search field. The search runs entirely in the browser.
 
 import type { TFunction } from "i18next";
+import { isCustomKind, measurementOf } from "#base/readings/custom-kind";
 import { editDistance } from "#base/text/edit-distance";
 import { nameOfRoomKey } from "#base/text/room-name";
 import type { DeviceDocument } from "#office/devices/schemas";
 import type { HostDocument } from "#office/network/schemas";
 import { hasSeveralFloors } from "#office/rooms/shared/floor-key";
+import { withQuery } from "../browser/address.ts";
 import { deviceHref, networkHref, piHref, roomHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { plainText } from "../parts/plain-text.ts";
@@ -17,9 +19,9 @@ import { roomText } from "../texts/format.ts";
 import type { Locale } from "../texts/locale.ts";
 import { listSettingsSections } from "./settings.ts";
 
-/** A room, person, Pi, device, host or section of Settings that the search can find. */
+/** A room, person, Pi, device, measurement, host or section of Settings that the search can find. */
 export interface Findable {
-  readonly type: "room" | "person" | "pi" | "device" | "host" | "setting";
+  readonly type: "room" | "person" | "pi" | "device" | "measurement" | "host" | "setting";
   readonly name: string;
   /** The item's location and status, which are shown next to its name. */
   readonly note: string;
@@ -92,6 +94,17 @@ export function listFindables(
         isFaulty: problem !== "",
       };
     }),
+    ...[...rooms.values()].flatMap(({ room, measurements = [] }) =>
+      measurements.map(
+        ({ label, kind, device, channel }): Findable => ({
+          type: "measurement",
+          name: label,
+          note: placeOf(room).name,
+          href: withQuery(roomHref(room), { chart: `${device}.${channel}` }),
+          key: isCustomKind(kind) ? measurementOf(kind).aliases.join(" ") : "",
+        }),
+      ),
+    ),
     ...listSettingsSections(locale),
   ];
 }
