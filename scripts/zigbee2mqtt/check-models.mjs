@@ -53,7 +53,7 @@ async function announced({ messages }) {
   };
   const offers = (platform) =>
     [...discovery.devices.values()]
-      .flatMap(offersOf)
+      .flatMap((device) => offersOf(device))
       .filter(({ settings }) => settings?.platform === platform);
   return { broker, deps, report, offers };
 }

@@ -16,21 +16,25 @@ import { mappingOf } from "#base/settings/values";
 import { parseJson } from "#base/text/json";
 import { type SetpointScale, toCelsius } from "../actuators/setpoint-scale.ts";
 import { type EntityMeaning, interpretEntity } from "../wireless/device-classes.ts";
+import type { EntityLabel } from "../wireless/own-measurements.ts";
 import { pathOfSetpoint, pathOfTemplate } from "./template.ts";
 
 /** Valves use "setpoint". Air conditioners use the cooling and heating setpoints. */
 type SetpointRole = "setpoint" | "cooling-setpoint" | "heating-setpoint";
+type UnusedRole = "unknown" | "diagnostic";
 type ClimateRole = SetpointRole | "commanded" | "mode" | "preset" | "action" | "own-temperature";
 
 /** One value of a device. A climate entity has several. */
 export interface Channel extends SetpointScale {
   /**
    * The meaning of the value. An unsupported entity has the role "unknown", and `entity` then
-   * contains a short description of it.
+   * contains a short description of it. A "diagnostic" one is only kept for its `label`.
    */
-  readonly role: EntityMeaning["kind"] | ClimateRole | "online" | "last-seen" | "unknown";
+  readonly role: EntityMeaning["kind"] | ClimateRole | "online" | "last-seen" | UnusedRole;
   /** The id of the entity within its device. */
   readonly entity: string;
+  /** Set for each readable "sensor", because it may name one of the office's measurements. */
+  readonly label?: EntityLabel;
   /** Why an "unknown" entity is unsupported, if we know more than that we can't read it. */
   readonly reason?: Diagnosis;
   /** The kind and id of an "unknown" entity that we would use if we could read it. */
@@ -189,7 +193,7 @@ function unknownChannel(sample: string): Channel {
   return { role: "unknown", entity: [...plain].join("") };
 }
 
-/** Returns an entity's channels. Diagnostic entities that we don't need have none. */
+/** Returns an entity's channels. A diagnostic entity only has one if it reports a number. */
 function parseChannels(config: EntityConfig): readonly Channel[] {
   const entity = textOf(config.id) ?? "";
   const component = config.text("platform", "p") ?? "";
@@ -208,15 +212,18 @@ function parseChannels(config: EntityConfig): readonly Channel[] {
     config.text("state_on", "stat_on") ?? on,
   ];
 
+  const label = { names: [config.text("name") ?? "", entity], unit };
+  const labelled = component === "sensor" && location ? { ...location, label, entity } : undefined;
+
   const meaning = interpretEntity({ component, name: entity, deviceClass, unit, isDiagnostic });
   // A sensor with `off_delay` is unsupported, because it never reports that motion has ended.
   if (location && meaning && !config.field("off_delay", "off_dly")) {
     const channel = { ...location, role: meaning.kind, entity, convert: meaning.convert };
-    return [component === "sensor" ? channel : { ...channel, states }];
+    return [component === "sensor" ? { ...channel, label } : { ...channel, states }];
   }
 
   if (location && entity === "last_seen") return [{ ...location, role: "last-seen", entity }];
-  if (isDiagnostic) return [];
+  if (isDiagnostic) return labelled ? [{ ...labelled, role: "diagnostic" }] : [];
 
   const command = config.topic("command_topic", "cmd_t");
   // Zigbee2MQTT also announces a device's options as switches. Their topics end in `/set/OPTION`.
@@ -242,7 +249,8 @@ function parseChannels(config: EntityConfig): readonly Channel[] {
   // unit, in case that was the only thing that we didn't understand.
   const kind = (meaning ?? interpretEntity({ component, name: entity, deviceClass, isDiagnostic }))
     ?.kind;
-  return [{ ...unknownChannel(sample), ...(kind && { unreadable: { kind, entity } }) }];
+  const unknown = { ...labelled, ...unknownChannel(sample) };
+  return [kind ? { ...unknown, unreadable: { kind, entity } } : unknown];
 }
 
 /** Returns a valve's channels, or undefined if it has no usable setpoint. */

@@ -49,7 +49,7 @@ interface Routes {
 const COMPONENTS = "device sensor binary_sensor switch climate light cover fan lock".split(" ");
 /** Matches the ids of Watercooler's own devices and of the Zigbee2MQTT bridge. */
 const SKIPPED = /^(?:watercooler_|zigbee2mqtt_bridge_)/;
-/** The limit for channels and discovery messages combined. 500 devices need about 3,000. */
+/** The limit for channels and discovery messages combined. 500 devices need about 5,000. */
 const SIZE_MAX = 16_000;
 const DEVICE_CHANNELS_MAX = 200;
 /** More retained messages than this between two checks mean that the broker is still sending. */
@@ -227,7 +227,8 @@ export class MqttDiscovery {
         this.size += 1 + about.channels.length;
         this.devices.set(about.id, device);
         this.deviceByDiscoveryTopic.set(topic, device);
-        device.about = about;
+        // A diagnostic entity may lack the availability topics that the device's others have.
+        if (about.channels.some(({ role }) => role !== "diagnostic")) device.about = about;
         device.isAnnounced = true;
         device.sources.set(topic, about.channels);
         device.update();

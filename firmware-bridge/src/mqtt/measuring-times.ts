@@ -13,7 +13,7 @@ import type { MqttDevice } from "./mqtt-device.ts";
  * A channel is one of a device's values, and its role says what it means. These roles can change
  * with any message, so they don't reveal which value was measured.
  */
-const METADATA_ROLES: readonly Channel["role"][] = ["signal", "last-seen", "online"];
+const METADATA_ROLES = ["signal", "last-seen", "online", "diagnostic", "unknown"];
 
 export class MeasuringTimes {
   private known = new Map<string, { readonly text: string; readonly atMs: Millis | undefined }>();
@@ -22,11 +22,12 @@ export class MeasuringTimes {
   note(device: MqttDevice, channels: readonly Channel[]): void {
     const reports = channels.flatMap((channel) => {
       const report = device.reports.get(channel);
-      if (report === undefined || METADATA_ROLES.includes(channel.role)) return [];
+      if (report === undefined) return [];
       const key = keyOf(channel);
-      return { report, key, isChanged: report.text !== this.known.get(key)?.text };
+      return { channel, report, key, isChanged: report.text !== this.known.get(key)?.text };
     });
-    const areUnchangedValuesCached = device.isZigbee && reports.some(({ isChanged }) => isChanged);
+    const measured = reports.filter(({ channel }) => !METADATA_ROLES.includes(channel.role));
+    const areUnchangedValuesCached = device.isZigbee && measured.some(({ isChanged }) => isChanged);
 
     for (const { report, key, isChanged } of reports) {
       // `isOld` marks a value of unknown age, such as one from a retained message.

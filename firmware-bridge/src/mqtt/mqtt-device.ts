@@ -8,11 +8,13 @@
 
 import type { BrokerText } from "#base/device-broker";
 import { oncePer } from "#base/once-per";
+import type { CustomMeasurement } from "#base/readings/custom-kind";
 import { isSameList } from "#base/same-list";
 import { parseJson, repairNumbers } from "#base/text/json";
 import { roomKey } from "#base/text/room-name";
 import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { type ChosenChannels, pickChannels } from "../wireless/channels.ts";
+import { claimMeasurements, PART_LENGTH_MAX } from "../wireless/own-measurements.ts";
 import { type Channel, type DiscoveryMessage, fieldsOf, textOf } from "./discovery-message.ts";
 
 /** The last value that was received on a channel. A JSON `null` becomes an empty text. */
@@ -47,9 +49,11 @@ export function matchesTopic(filter: string | undefined, topic: string): boolean
  * we would use if we could read it. `roomKey` is only used to normalise the name.
  */
 const namedChannel = oncePer((channel: Channel) => {
-  const { role, entity, unreadable } = channel;
+  const { role, entity, unreadable, label } = channel;
   const name = roomKey(unreadable?.entity ?? entity);
-  return { kind: unreadable?.kind ?? role, name, isUnread: unreadable !== undefined, channel };
+  const kind = unreadable?.kind ?? role;
+  const part = name.slice(-PART_LENGTH_MAX);
+  return { kind, name, part, isUnread: unreadable !== undefined, label, channel };
 });
 
 export class MqttDevice {
@@ -119,14 +123,14 @@ export class MqttDevice {
     );
   }
 
-  /** Returns the sensor channel to use for each kind of reading. */
-  sensors(chosen: ChosenChannels = {}): readonly Channel[] {
-    return this.pick(chosen).picked.map(({ channel }) => channel);
-  }
-
-  /** Returns the alternatives for the kinds that the device has several channels for. */
-  choices(chosen: ChosenChannels = {}) {
-    return this.pick(chosen).choices;
+  /**
+   * Returns the `sensors` to use for the built-in kinds, the `choices` for the kinds that have
+   * several channels, and the channels of the office's `own` measurements.
+   */
+  select(measurements: readonly CustomMeasurement[] = [], chosen: ChosenChannels = {}) {
+    const channels = this.channels.map(namedChannel);
+    const selected = claimMeasurements(channels, measurements, (rest) => this.pick(rest, chosen));
+    return { ...selected, sensors: selected.picked.map(({ channel }) => channel) };
   }
 
   /** Returns a relay's meter. With several relays, `power_l2` belongs to `switch_l2`, and so on. */
@@ -143,11 +147,11 @@ export class MqttDevice {
   }
 
   /** Returns the last value in our unit, NaN if it is invalid, or undefined without a report. */
-  valueOf(channel: Channel | undefined): number | undefined {
+  valueOf(channel: Channel | undefined, convert = channel?.convert ?? Number): number | undefined {
     const text = channel && this.reports.get(channel)?.text.toLowerCase();
     if (channel === undefined || text === undefined) return undefined;
 
-    const { states, convert = Number } = channel;
+    const { states } = channel;
     if (states === undefined) return convert(text.trim() === "" ? Number.NaN : Number(text));
 
     // The position of the text in `states`, such as `["OFF", "ON"]`, is its numeric value.
@@ -202,14 +206,12 @@ export class MqttDevice {
    * Picks one channel of each kind. It leaves out the temperature of valves, air conditioners and
    * metering plugs, because they don't measure the room.
    */
-  private pick(chosen: ChosenChannels) {
+  private pick(channels: ReturnType<typeof namedChannel>[], chosen: ChosenChannels) {
     const has = (role: Channel["role"]) => this.withRole(role).length > 0;
     const hasMisleadingThermometer = this.isClimate || (has("relay") && has("power"));
-    const candidates = this.channels
-      .map(namedChannel)
-      .filter(
-        ({ kind }) => kind !== "relay" && !(hasMisleadingThermometer && kind === "temperature"),
-      );
+    const candidates = channels.filter(
+      ({ kind }) => kind !== "relay" && !(hasMisleadingThermometer && kind === "temperature"),
+    );
     return pickChannels(candidates, chosen);
   }
 

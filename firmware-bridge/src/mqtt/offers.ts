@@ -7,6 +7,7 @@
 
 import { diagnose } from "#base/problems/diagnoses";
 import type { Diagnosis } from "#base/problems/diagnosis";
+import type { CustomMeasurement } from "#base/readings/custom-kind";
 import { isKind } from "#base/readings/kind";
 import { DEVICE_NAME_LENGTH_MAX } from "#base/readings/reading";
 import { isRoomName } from "#base/text/room-name";
@@ -24,7 +25,7 @@ const truncate = (text: string) => text.slice(0, DEVICE_NAME_LENGTH_MAX);
  * device that has a relay gets no sensor offer if it only measures power and energy. A result
  * without settings describes something that isn't supported.
  */
-export function offersOf(device: MqttDevice) {
+export function offersOf(device: MqttDevice, measurements: readonly CustomMeasurement[] = []) {
   const { id, name, model } = device.about;
   const title = model === "" ? truncate(name) : `${truncate(name)} (${truncate(model)})`;
 
@@ -65,12 +66,13 @@ export function offersOf(device: MqttDevice) {
     offers.push(buildOffer({ platform: "mqtt_climate", kind: "cooling", entity }, [], part));
   }
 
-  const probes = device.isClimate ? [] : splitIntoProbes(device.choices());
+  const { choices, own } = device.select(measurements);
+  const probes = device.isClimate ? [] : splitIntoProbes(choices);
   for (const { part, channels } of probes) {
-    const sensors = device.sensors(channels);
+    const { sensors } = device.select(measurements, channels);
     const isMeter = ({ role }: Channel) => role === "power" || role === "energy";
     const hasOnlyRelayMeters = relays.length > 0 && sensors.every(isMeter);
-    if (sensors.length === 0 || hasOnlyRelayMeters) continue;
+    if (own.length === 0 && (sensors.length === 0 || hasOnlyRelayMeters)) continue;
 
     const contact = device.withRole("contact").length > 0 ? { mounted_on: "window" } : {};
     const settings = { platform: "mqtt_sensor", ...contact, ...(channels && { channels }) };
@@ -79,7 +81,8 @@ export function offersOf(device: MqttDevice) {
 
   // Explain what is unsupported. An "unreadable" entity is one that we would use if we could read
   // it, so it is worth mentioning even if the device has other offers.
-  const unknown = device.withRole("unknown");
+  const isOwn = (channel: Channel) => own.some(({ source }) => source.channel === channel);
+  const unknown = device.withRole("unknown").filter((channel) => !isOwn(channel));
   const unreadable =
     unknown.find((channel) => channel.unreadable?.kind === "climate") ??
     unknown.find((channel) => channel.unreadable);

@@ -8,9 +8,11 @@
 
 import { isAlarmKind, isKind, isSlowKind } from "#base/readings/kind";
 import { isState, SILENCE_MS } from "#base/readings/validity";
+import { isSameList } from "#base/same-list";
 import { HOUR_MS, type Millis } from "#base/time/time";
 import type { Measurement } from "../sensors/polled-sensor.ts";
-import type { ChannelChoice, ChosenChannels } from "../wireless/channels.ts";
+import type { SensorDeps } from "../sensors/sensor.ts";
+import type { ChosenChannels } from "../wireless/channels.ts";
 import type { Reception, WirelessDriver } from "../wireless/wireless-sensor.ts";
 import type { DiscoveryDeps } from "./discovery.ts";
 import type { Channel } from "./discovery-message.ts";
@@ -30,20 +32,20 @@ export class MqttSensor implements WirelessDriver {
   private link: DiscoveredLink | undefined;
   /** Tracks when each value was really measured, because Zigbee2MQTT repeats unchanged values. */
   private readonly times = new MeasuringTimes();
-  /** The channels from which `sensors` and `channelChoices` were last derived. */
-  private announced: readonly Channel[] | undefined;
-  private sensors: readonly Channel[] = [];
-  private channelChoices: readonly ChannelChoice[] = [];
+  /** The device's channels and the office's measurements, from which `selected` was derived. */
+  private inputs: readonly unknown[] = [];
+  private selected: ReturnType<MqttDevice["select"]> | undefined;
 
   constructor(
-    private readonly deps: DiscoveryDeps,
+    private readonly deps: DiscoveryDeps & Pick<SensorDeps, "measurements">,
     private readonly id: string,
     private readonly chosen: ChosenChannels = {},
   ) {}
 
   /** A door, motion or leak sensor may sleep for most of the day, whatever else it measures. */
   get timing() {
-    return this.sensors.some(({ role }) => isKind(role) && isState(role)) ? "sleeping" : undefined;
+    const { sensors = [] } = this.selected ?? {};
+    return sensors.some(({ role }) => isKind(role) && isState(role)) ? "sleeping" : undefined;
   }
 
   get isSignedOff(): boolean {
@@ -51,11 +53,11 @@ export class MqttSensor implements WirelessDriver {
   }
 
   choices() {
-    const device = this.link?.device;
-    if (device === undefined) return undefined;
+    return this.link?.device && this.selectChannels(this.link.device).choices;
+  }
 
-    this.refreshChannels(device);
-    return this.channelChoices;
+  replaced() {
+    return this.link?.device && this.selectChannels(this.link.device).replaced;
   }
 
   listen(reception: Reception): () => void {
@@ -72,8 +74,7 @@ export class MqttSensor implements WirelessDriver {
 
   /** Passes the device's usable values to `reception`. `channels` are those with a new report. */
   private hear(reception: Reception, device: MqttDevice, channels: readonly Channel[]): void {
-    this.refreshChannels(device);
-    const { sensors } = this;
+    const { sensors, own } = this.selectChannels(device);
     const isPeriodic = hasPeriodicValues(sensors);
     this.times.note(device, channels);
 
@@ -91,16 +92,19 @@ export class MqttSensor implements WirelessDriver {
       return channel.role === "contact" && isStillValid;
     };
 
-    const values = sensors.filter(isUsable).flatMap((channel): Measurement | [] => {
+    const values = sensors.filter(isUsable).flatMap((channel): Measurement | Measurement[] => {
       const { role: kind } = channel;
       if (!isKind(kind)) return [];
 
       const value = device.valueOf(channel) ?? Number.NaN;
       if (isAlarmKind(kind) && !isLive(channel)) return { kind, value, isCached: true };
       if (!isSlowKind(kind)) return { kind, value };
-      const atMs = this.times.measuredAtMs(channel);
-      return atMs === undefined ? [] : { kind, value, ageMs: this.deps.clock.monotonicMs() - atMs };
+      return this.addAge(channel, { kind, value });
     });
+    for (const { source, convert, ...rest } of own.filter(({ source }) => isLive(source.channel))) {
+      const value = device.valueOf(source.channel, convert) ?? Number.NaN;
+      values.push(...this.addAge(source.channel, { ...rest, value }));
+    }
 
     const battery = device.firstValue("battery");
     const signal = device.firstValue("signal");
@@ -115,19 +119,28 @@ export class MqttSensor implements WirelessDriver {
     reception.hear({ values, battery, signal });
   }
 
-  private refreshChannels(device: MqttDevice): void {
-    if (device.channels === this.announced) return;
-    this.announced = device.channels;
+  /** Returns a slow value with its age, or nothing if its age is unknown. */
+  private addAge(channel: Channel, measurement: Measurement): Measurement[] {
+    const atMs = this.times.measuredAtMs(channel);
+    if (atMs === undefined) return [];
+    return [{ ...measurement, ageMs: this.deps.clock.monotonicMs() - atMs }];
+  }
 
-    const sensors = device.sensors(this.chosen);
-    this.sensors = sensors;
-    this.channelChoices = device.choices(this.chosen);
+  private selectChannels(device: MqttDevice) {
+    const measurements = this.deps.measurements?.();
+    const inputs = [device.channels, measurements];
+    if (this.selected && isSameList(inputs, this.inputs)) return this.selected;
+
+    this.inputs = inputs;
+    this.selected = device.select(measurements, this.chosen);
+    const { sensors } = this.selected;
     this.hasOnlySlowKinds = sensors.every(({ role }) => !isKind(role) || isSlowKind(role));
+    return this.selected;
   }
 
   private check(reception: Reception, { fault: linkFault, device }: DiscoveredLink): void {
     const nowMs = this.deps.clock.monotonicMs();
-    if (device) this.refreshChannels(device);
+    if (device) this.selectChannels(device);
     // A window can stay closed for weeks, so reconfirm its state hourly while the device is online.
     if (nowMs - this.heardMs > HOUR_MS && device?.isOnline) this.hear(reception, device, []);
     this.outage.check(reception, linkFault, nowMs);

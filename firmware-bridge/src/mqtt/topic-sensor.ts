@@ -70,6 +70,8 @@ export class TopicSensor implements WirelessDriver {
 
     const [firstError] = liveErrors;
     if (firstError && readings.length === 0 && this.isDeviceFault(firstError)) {
+      for (const { kind, unreadable: reason } of failed)
+        this.deps.onRefusal?.({ sensor: name, kind, reason });
       return reception.fail(deviceFault(firstError.diagnosis));
     }
 

@@ -8,6 +8,7 @@ import { type Entity, entityId } from "esphome-client";
 import { diagnose } from "#base/problems/diagnoses";
 import { DiagnosisError } from "#base/problems/diagnosis";
 import type { Switched } from "#base/readings/actuator";
+import type { CustomMeasurement } from "#base/readings/custom-kind";
 import { isKind } from "#base/readings/kind";
 import { roomKey } from "#base/text/room-name";
 import type { Millis } from "#base/time/time";
@@ -15,22 +16,18 @@ import type { Timers } from "#base/time/timers";
 import { airConditioner } from "../actuators/air-conditioner.ts";
 import type { ActuatorDriver, ValveDriver } from "../actuators/driver.ts";
 import { type LanConfig, type LanDeps, PlugFinder } from "../actuators/plug.ts";
-import type { BaseConfig } from "../sensors/sensor.ts";
+import type { BaseConfig, SensorDeps } from "../sensors/sensor.ts";
 import { type ChosenChannels, pickAmbient } from "../wireless/channels.ts";
 import { interpretEntity } from "../wireless/device-classes.ts";
+import { claimMeasurements, PART_LENGTH_MAX } from "../wireless/own-measurements.ts";
 import type { DeviceMessage, WirelessDriver } from "../wireless/wireless-sensor.ts";
 import { Board, hasCategory, KeyRefused } from "./esphome-board.ts";
 import { airConditionersOf, climateEntityOf } from "./esphome-climate.ts";
-import {
-  createPollingDriver,
-  describeSleepingDevice,
-  type Probed,
-  withNeededParts,
-} from "./polling.ts";
+import { createPollingDriver, describeSleepingDevice, type Probed } from "./polling.ts";
 
-/** Entity names are shortened, because they share a 63-character sensor key with the device id. */
-const PART_LENGTH_MAX = 22;
 const ACTUATORS_MAX = 16;
+/** Stands in for the meaning of a sensor that has no supported device class. */
+const UNKNOWN = { kind: "unknown", convert: Number };
 
 /** Called when the sensor entity with this key has a new state. */
 type StateListener = (board: Board, key: number) => void;
@@ -102,23 +99,32 @@ class SharedBoard {
 }
 
 /** Returns the sensor entities to report, and the alternatives that the user can choose from. */
-function pickSensors(board: Board, chosen: ChosenChannels = {}) {
-  const supported = board.entities.flatMap((entity) => {
+function pickSensors(
+  board: Board,
+  measurements: readonly CustomMeasurement[] = [],
+  chosen: ChosenChannels = {},
+) {
+  const channels = board.entities.flatMap((entity) => {
     const { type: component, name } = entity;
     const deviceClass = "deviceClass" in entity ? entity.deviceClass : undefined;
     const unit = "unitOfMeasurement" in entity ? entity.unitOfMeasurement : undefined;
     const isDiagnostic = hasCategory(entity);
     const meaning = interpretEntity({ component, name, deviceClass, unit, isDiagnostic });
     // `roomKey` isn't only for rooms. It turns any name into a form such as "desk-temperature".
-    const part = roomKey(name);
-    return meaning ? { ...meaning, entity, name: part, part: part.slice(-PART_LENGTH_MAX) } : [];
+    const key = roomKey(name);
+    const label = component === "sensor" ? { names: [name], unit } : undefined;
+    if (!meaning && !label) return [];
+    return { ...(meaning ?? UNKNOWN), entity, label, name: key, part: key.slice(-PART_LENGTH_MAX) };
   });
 
   // An air conditioner's thermometer may be outdoors. The empty name selects no thermometer, unless
   // the user has chosen one.
   const defaults = airConditionersOf(board).length > 0 ? { temperature: "" } : {};
-  const { picked, choices } = pickAmbient(supported, { ...defaults, ...chosen });
-  return { sensors: withNeededParts(picked), choices };
+  const { picked, own, ...status } = claimMeasurements(channels, measurements, (rest) =>
+    pickAmbient(rest, { ...defaults, ...chosen }),
+  );
+  const ownSensors = own.map(({ source, ...meaning }) => ({ ...meaning, entity: source.entity }));
+  return { ...status, sensors: [...picked, ...ownSensors] };
 }
 
 /**
@@ -126,10 +132,10 @@ function pickSensors(board: Board, chosen: ChosenChannels = {}) {
  */
 function buildMessage(
   board: Board,
-  { sensors, choices } = pickSensors(board),
+  { sensors, ...status }: ReturnType<typeof pickSensors>,
   ageOf = (_: Entity): Millis => 0,
 ): DeviceMessage {
-  const measurements = sensors.flatMap(({ kind, part, entity, convert }) => {
+  const measurements = sensors.flatMap(({ kind, part, entity, convert, ...rest }) => {
     // NaN reports a binary sensor without a state as failed. Otherwise, its previous state would
     // stay valid for as long as the board responds. A numeric "sensor" without a state is skipped.
     const state = board.stateOf(entity) ?? (entity.type === "sensor" ? undefined : Number.NaN);
@@ -142,6 +148,7 @@ function buildMessage(
       part,
       value: convert(Number(state.toPrecision(7))),
       ...(ageMs > 0 && { ageMs }),
+      ...("unreadable" in rest && { unreadable: rest.unreadable }),
     };
   });
 
@@ -149,12 +156,16 @@ function buildMessage(
     values: measurements.flatMap(({ kind, ...rest }) => (isKind(kind) ? { ...rest, kind } : [])),
     battery: measurements.find(({ kind }) => kind === "battery")?.value,
     signal: measurements.find(({ kind }) => kind === "signal")?.value,
-    choices,
+    ...status,
   };
 }
 
 /** Reports motion, contacts and leaks at once, and the other values at the interval. */
-export function esphomeSensor(config: BaseConfig & LanConfig, deps: LanDeps): WirelessDriver {
+export function esphomeSensor(
+  config: BaseConfig & LanConfig,
+  deps: LanDeps & Pick<SensorDeps, "measurements">,
+): WirelessDriver {
+  const pick = (board: Board) => pickSensors(board, deps.measurements?.(), config.channels);
   let link: ReturnType<typeof SharedBoard.open>;
   // Track when each entity's value was measured. A board keeps the last state of a dead sensor, and
   // sends it on every new connection. So the time only advances when a poll finds a different
@@ -173,7 +184,7 @@ export function esphomeSensor(config: BaseConfig & LanConfig, deps: LanDeps): Wi
     );
 
     const ageOf = ({ key }: Entity) => nowMs - (measured.get(key)?.atMs ?? nowMs);
-    return buildMessage(board, pickSensors(board, config.channels), ageOf);
+    return buildMessage(board, pick(board), ageOf);
   });
 
   return {
@@ -188,9 +199,9 @@ export function esphomeSensor(config: BaseConfig & LanConfig, deps: LanDeps): Wi
           return;
         }
 
-        const { sensors: allSensors, choices } = pickSensors(board, config.channels);
-        const sensors = allSensors.filter(({ entity }) => entity.key === key);
-        if (sensors.length > 0) reception.hear(buildMessage(board, { sensors, choices }));
+        const all = pick(board);
+        const sensors = all.sensors.filter(({ entity }) => entity.key === key);
+        if (sensors.length > 0) reception.hear(buildMessage(board, { ...all, sensors }));
       });
 
       const stop = polled.listen(reception);
@@ -258,6 +269,7 @@ export async function probeEsphome(
   announced: Record<"address" | "host", string> &
     Partial<Record<"mac" | "key", string | undefined>>,
   timers: Timers,
+  measurements: readonly CustomMeasurement[] = [],
 ): Promise<readonly Probed[]> {
   const { address, key: password } = announced;
   const host = announced.host.replace(/\.local$/, "");
@@ -293,10 +305,10 @@ export async function probeEsphome(
     needsPassword,
   }));
 
-  const { values } = buildMessage(board);
+  const all = pickSensors(board, measurements);
+  const { values } = buildMessage(board, all);
   const sensor = { name, settings: { platform: "esphome", mac }, values, needsPassword };
-  const { sensors, choices } = pickSensors(board);
-  const hasSensors = choices.length > 0 || sensors.some(({ kind }) => isKind(kind));
+  const hasSensors = all.choices.length > 0 || all.sensors.some(({ kind }) => isKind(kind));
   if (!hasSensors && switches.length === 0) return [{ name: diagnose("found-unusable", { name }) }];
   return [...(hasSensors ? [sensor] : []), ...switches.slice(0, ACTUATORS_MAX)];
 }

@@ -3,10 +3,12 @@
 import { diagnose } from "#base/problems/diagnoses";
 import type { Diagnosis } from "#base/problems/diagnosis";
 import { faultOfError } from "#base/problems/fault-error";
+import { isListed } from "#base/readings/custom-kind";
 import { LATE_MS } from "#base/readings/validity";
 import { SECOND_MS } from "#base/time/time";
 import type { Measurement } from "../sensors/polled-sensor.ts";
 import type { BaseConfig, SensorDeps } from "../sensors/sensor.ts";
+import { isSameChannel } from "../wireless/channels.ts";
 import type { DeviceMessage, WirelessDriver } from "../wireless/wireless-sensor.ts";
 
 /** A sensor or actuator that a probe has found. Its texts come from an untrusted device. */
@@ -31,17 +33,16 @@ const RETRY_MS = 5 * SECOND_MS;
  */
 export function createPollingDriver(
   { updateIntervalMs }: BaseConfig,
-  { timers }: Pick<SensorDeps, "timers">,
+  { timers, measurements }: Pick<SensorDeps, "timers" | "measurements">,
   ask: () => Promise<DeviceMessage>,
 ): WirelessDriver {
-  // If the device has several values of one kind, these are the alternatives that the user can
-  // choose from.
-  let choices: DeviceMessage["choices"];
+  let described: Omit<DeviceMessage, "values"> = {};
   return {
     // The device counts as silent after this long without a message.
     silenceMs: updateIntervalMs + LATE_MS,
     timing: "polled",
-    choices: () => choices,
+    choices: () => described.choices,
+    replaced: () => described.replaced,
     listen(reception) {
       let before: readonly Measurement[] = [];
       let isStopped = false;
@@ -50,14 +51,14 @@ export function createPollingDriver(
         let pauseMs = updateIntervalMs;
         try {
           const { values, ...status } = await ask();
+          // A value hasn't failed if it only went with a measurement that was added or removed.
+          const explained = [...values, ...(status.replaced ?? [])];
           const lost = before
-            .filter(
-              (old) =>
-                !values.some((current) => current.kind === old.kind && current.part === old.part),
-            )
+            .filter(({ kind }) => isListed(kind, measurements?.() ?? []))
+            .filter((old) => !explained.some((other) => isSameChannel(old, other)))
             .map((old) => ({ ...old, value: Number.NaN }));
           before = values;
-          choices = status.choices;
+          described = status;
           reception.hear({ ...status, values: [...values, ...lost] });
         } catch (error) {
           pauseMs = RETRY_MS;

@@ -27,6 +27,12 @@ export interface NamedChannel {
   readonly isUnread?: boolean;
 }
 
+/** Identifies one of a device's channels. */
+export type ChannelKey = { readonly kind: string; readonly part?: string | undefined };
+
+export const isSameChannel = (left: ChannelKey, right: ChannelKey) =>
+  left.kind === right.kind && left.part === right.part;
+
 /** The endings of a main channel's name. The default is the name of its kind. */
 const MAIN_NAMES: Readonly<Partial<Record<Kind, RegExp>>> = {
   temperature: /temp(?:erature|c)?$/,

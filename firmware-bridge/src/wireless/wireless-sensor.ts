@@ -52,6 +52,7 @@ export interface WirelessDriver {
    * the user can choose one. Undefined until the device has described its values.
    */
   choices?(): SensorStatus["choices"];
+  replaced?(): SensorStatus["replaced"];
   /** Returns the fault to report for a silent device, if the receiver may be the cause. */
   explainSilence?(): Fault | undefined;
   /**
@@ -130,6 +131,7 @@ export class WirelessSensor implements Sensor {
     const silenceMs = this.silenceMs();
     const signal = isAlive ? this.signal : undefined;
     const isFrequent = this.isFrequent();
+    const replaced = this.driver.replaced?.();
     return {
       isAlive,
       isFrequent,
@@ -137,6 +139,7 @@ export class WirelessSensor implements Sensor {
       battery: this.battery,
       signal,
       choices: this.choices(),
+      ...(replaced?.length && { replaced }),
     };
   }
 

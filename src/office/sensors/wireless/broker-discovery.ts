@@ -19,6 +19,7 @@ import {
 import type { Devices } from "../../devices/served-devices.ts";
 import { discoveredTable } from "../../devices/tables.ts";
 import { settingsFeature } from "../../settings/feature.ts";
+import { officeMeasurements } from "../../settings/tables.ts";
 
 /** The number of Pis that try to use the broker, each after the previous one has failed. */
 const PIS_MAX = 3;
@@ -64,7 +65,7 @@ export class BrokerDiscovery {
     if (isFull) context.counters.reached(limitFault("too-many-announced-devices"));
     const announced = [...devices.values()].filter(({ isAnnounced }) => isAnnounced);
     const offers: DetectedDevice[] = announced.flatMap((device): DetectedDevice[] =>
-      offersOf(device),
+      offersOf(device, officeMeasurements(context.replica)),
     );
 
     // A failure is published like a discovered device, which tells the next Pi to try.

@@ -19,6 +19,7 @@ import { type DiscoveredDevice, toDiscoveredDevice } from "../../devices/discove
 import type { Devices } from "../../devices/served-devices.ts";
 import { passwordTable } from "../../devices/tables.ts";
 import { networkFeature } from "../../network/feature.ts";
+import { officeMeasurements } from "../../settings/tables.ts";
 
 /** Describes how to recognise and probe one family of devices. */
 interface Family {
@@ -62,9 +63,9 @@ const FAMILIES: readonly Family[] = [
     port: 6053,
     // Each probe takes one of an ESP's few connections for a moment.
     pauseMs: 30 * SECOND_MS,
-    probe: async (server, { timers }) => {
+    probe: async (server, { timers, replica }) => {
       const { probeEsphome } = await import("#firmware-bridge/wifi/esphome");
-      return probeEsphome(server, timers);
+      return probeEsphome(server, timers, officeMeasurements(replica));
     },
   },
   {
