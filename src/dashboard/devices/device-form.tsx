@@ -11,6 +11,7 @@ import { failsSafely, mayKeepHeating } from "#base/readings/fail-safe";
 import type { Values } from "#base/settings/values";
 import { MINUTE_MS } from "#base/time/time";
 import type { DeviceDetailsDocument, PlatformDocument } from "#office/devices/schemas";
+import { NAMED_PLATFORMS } from "#office/devices/shared/named-platforms";
 import { deviceHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { ReadStatus } from "../connection/read-status.tsx";
@@ -118,6 +119,7 @@ export function DeviceForm({ office, id, settings, room }: Props) {
   if (id !== undefined || platform.is_wired !== false) required.push("node");
   else if (pi === undefined) required.push("place");
 
+  const hasFixedKinds = platform.role === "sensor" && !NAMED_PLATFORMS.includes(platform.name);
   const pathOf = (name: string) => `${platform.name}.${name}`;
 
   // Returns the label and help text for a path such as "relay.pin".
@@ -239,6 +241,7 @@ export function DeviceForm({ office, id, settings, room }: Props) {
     >
       <Form button={formTexts.t("save")} success={formTexts.t("saved")} submit={submit}>
         {id === undefined && needsBroker(platform.name) && <BrokerNote />}
+        {hasFixedKinds && measurements.length > 0 && <p class="note">{tAddDevice("fixedKinds")}</p>}
         <div class="office-settings">
           {names.filter(isAlwaysVisible).map(renderField)}
           {mqttFields.required.includes("topic") && Boolean(values.topic) && (

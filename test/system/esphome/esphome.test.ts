@@ -150,6 +150,33 @@ test("an ESPHome board is found, read and switched, even after a restart and a f
   await turn("off");
 });
 
+test("an ESPHome board delivers the office's own measurements", { skip }, async (t) => {
+  const lan = startOffice(t);
+  const [pi = assert.fail()] = lan.hosts;
+  const board = new AnnouncedDevice(lan, "06:35:69:ab:f6:79", "10.77.0.60");
+  t.after(() => board.stop());
+  board.run("env", `HOME=${board.folder}`, program).stdout.resume();
+  board.announce("meeting-room", "_esphomelib._tcp", 6053, "mac=063569abf679");
+  await addDiscoveredDevice(pi, "esphome", ESPHOME_KEY, { channels: { temperature: "air" } });
+
+  const setMeasurements = (measurements: object) =>
+    pi.request("PATCH", "/v1/settings", { measurements });
+  const ownValues = () =>
+    (pi.get<ReadingDocument[]>("/v1/readings") ?? [])
+      .filter(({ kind, stale }) => kind.startsWith("custom_") && !stale)
+      .map(({ value, unit }) => `${value} ${unit}`)
+      .sort()
+      .join(", ");
+
+  await setMeasurements({ "Расход воды": { unit: "m³/h" }, Chip: { unit: "°C" } });
+  await until("both arrive", () => ownValues() === "1.25 m³/h, 55 °C");
+
+  await setMeasurements({ Floor: { unit: "°C" } });
+  await until("a value in °F is refused", () =>
+    Boolean(deviceOf(pi, BOARD)?.refused?.some(({ reason }) => reason.includes('"°F"'))),
+  );
+});
+
 const SERVE = `require("node:http").createServer((request, response) =>
   response.writeHead(request.url === "/measures/current" ? 200 : 404).end(process.argv[1]))
   .listen(80, () => console.log("listens"))`;

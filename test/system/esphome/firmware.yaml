@@ -51,6 +51,11 @@ sensor:
     entity_category: diagnostic
     lambda: return -61;
     update_interval: 1s
+  - platform: template
+    name: Расход воды
+    unit_of_measurement: m³/h
+    lambda: return 1.25;
+    update_interval: 1s
 
 binary_sensor:
   - platform: template

@@ -17,6 +17,7 @@ import {
 } from "#firmware-bridge/sensors/drivers/catalogue";
 import type { Platform } from "#firmware-bridge/sensors/platform";
 import { Board } from "#firmware-bridge/wifi/esphome-board";
+import { officeMeasurements } from "#office/settings/tables";
 import { ADMIN_TOKEN, serve } from "#test/support/api-harness";
 import { MemoryDevice } from "#test/support/fakes/byte-stream";
 import { addressOf } from "#test/support/fakes/radio";
@@ -33,6 +34,15 @@ interface Message {
   readonly leak?: boolean;
 }
 
+/** A number that a device describes with a name and a unit. */
+export interface NamedValue {
+  readonly name: string;
+  readonly unit: string;
+  readonly value: number;
+  readonly deviceClass?: string;
+  readonly isDiagnostic?: boolean;
+}
+
 export interface Device {
   /** The settings with which an administrator adds it. */
   readonly sensors: readonly Record<string, unknown>[];
@@ -41,6 +51,8 @@ export interface Device {
   send(message: Message): unknown;
   /** Sends lines of text without a pause between them. */
   sendLines?(lines: readonly string[]): unknown;
+  /** Describes these entities in place of its usual ones, and sends their values. */
+  sendNamed?(values: readonly NamedValue[]): unknown;
   /** Makes a polled device stop answering until the next `send`. Others just send nothing. */
   fallSilent?(): void;
   /** Breaks the connection, and returns a function that repairs it. */
@@ -212,6 +224,7 @@ function createPipe({ context, office, pi }: Site): Device {
       post: (items) => postReadings(cli, items),
       sleep: (spanMs) => office.run(spanMs),
       warn() {},
+      measurements: officeMeasurements(pi().context.replica),
     });
     return stream.send(Readable.from(lines.join("\n")), { room: "lab", sensor: SENSOR });
   });
@@ -247,6 +260,16 @@ function createZigbeeSensor({ office }: Site): Device {
       if (message.leak !== undefined) announceZigbee(office.broker, 1, "board", probe);
       device.report({ ...message });
     },
+    sendNamed(values) {
+      const ids = ["temperature", "second"];
+      const entities = values.map(({ name, unit, deviceClass, isDiagnostic }, index) => {
+        const category = isDiagnostic && { entity_category: "diagnostic" };
+        const fields = { name, unit_of_measurement: unit, device_class: deviceClass, ...category };
+        return [`sensor/${ids[index]}`, fields];
+      });
+      announceZigbee(office.broker, 1, "board", Object.fromEntries(entities));
+      device.report(Object.fromEntries(values.map(({ value }, index) => [ids[index], value])));
+    },
     disconnect: () => stopBroker(office),
   };
 }
@@ -271,7 +294,7 @@ function createBeacon({ office }: Site): Device {
 /** ESPHome's protocol needs real sockets and real time, so this replaces the connection. */
 function createEsphomeBoard({ context }: Site): Device {
   const mac = addressOf(2);
-  const entities = [
+  const entities: { key: number; type: string; [field: string]: unknown }[] = [
     { key: 0, type: "sensor", name: "Air", deviceClass: "temperature", unitOfMeasurement: "°C" },
     { key: 1, type: "binary_sensor", name: "Floor", deviceClass: "moisture" },
   ];
@@ -299,6 +322,16 @@ function createEsphomeBoard({ context }: Site): Device {
       isAnswering = true;
       states = [typeof temperature === "number" ? temperature : Number.NaN, Number(leak)];
       for (const { type, key } of entities) events.emit(type, { key });
+    },
+    sendNamed(values) {
+      for (const [index, { name, unit, value, deviceClass, isDiagnostic }] of values.entries()) {
+        // The leak probe keeps the key 1.
+        const key = 2 * index;
+        const details = { unitOfMeasurement: unit, entityCategory: isDiagnostic ? 2 : 0 };
+        entities[key] = { key, type: "sensor", name, deviceClass, ...details };
+        states[key] = value;
+        events.emit("sensor", { key });
+      }
     },
     fallSilent: disconnect,
     disconnect,
