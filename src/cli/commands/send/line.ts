@@ -79,6 +79,9 @@ export function parseValue(value: string, given: GivenFields): Result<readonly S
   return read.ok ? addSensor(standardPush, [read.value.reading], given) : err(read.error.message);
 }
 
+/** The most words in a kind, which can be the name of a custom measurement with its unit. */
+const KIND_WORDS_MAX = 10;
+
 /**
  * Returns the index at which the kind follows the room, or undefined if the line names no room.
  * Rooms and kinds can both have several words, and a room can be called "Sound lab". The room
@@ -87,10 +90,10 @@ export function parseValue(value: string, given: GivenFields): Result<readonly S
 function findEndOfRoom(line: string, { measurements }: GivenFields): number | undefined {
   const words = [...line.matchAll(WORD)];
   for (const [valuePosition, value] of words.entries()) {
-    // Treat this word as the value, and look for a kind in the three words before it. The first
+    // Treat this word as the value, and look for a kind in the words before it. The first
     // word of the line always belongs to the room.
     const firstWordOfKind = words
-      .slice(Math.max(1, valuePosition - 3), valuePosition)
+      .slice(Math.max(1, valuePosition - KIND_WORDS_MAX), valuePosition)
       .find(({ index }) => {
         const kind = kindOfName(line.slice(index, value.index), measurements);
         // The last word always counts as a value. An earlier word only does if it is valid for the
