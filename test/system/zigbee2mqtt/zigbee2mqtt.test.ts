@@ -141,8 +141,13 @@ class Site {
   async reconnected(): Promise<void> {
     const measuredValue = 4_000 + (this.measuredValue - 1_800) * 10;
     const isMeant = (reading: ReadingDocument) => reading.kind === "humidity";
+    let reportedMs = -Infinity;
     const read = () => {
-      this.zigbee.report("thermometer", "msRelativeHumidity", { measuredValue });
+      // A report at every poll would count as a flood on the Pis that have already reconnected.
+      if (performance.now() - reportedMs > 500) {
+        reportedMs = performance.now();
+        this.zigbee.report("thermometer", "msRelativeHumidity", { measuredValue });
+      }
       return this.find("/v1/readings", isMeant);
     };
     await waitForFields(read, { value: measuredValue / 100 });
