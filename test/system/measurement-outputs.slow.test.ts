@@ -112,6 +112,12 @@ test("no output combines two devices, or shows a key instead of a name", {
     await until("both values are printed", () => /\b91 /.test(watch.stdout));
     assertShows(watch.stdout, both, "watch");
 
+    for (const value of ["null", "{ name: Other }"]) {
+      const { stderr } = await hall.cli("settings", "set", "measurements.Расход тонра", value);
+      assert.match(stderr, /Did you mean "Расход тонера"/);
+    }
+    await run(hall, "settings", "set", "measurements.Price (excl. VAT).unit", "%");
+
     const exclusion = { device: "big", kind: NAME, from: "-3h", to: "-2h" };
     await hall.send("POST", "/v1/exclusions", exclusion);
     for (const words of [["audit-log"], ["devices", "exclusions"], ["query", "--tables"]]) {
@@ -227,8 +233,14 @@ test("no output combines two devices, or shows a key instead of a name", {
 
   await context.test("an imported column gets its own chart", async () => {
     const time = new Date(Date.now() - 7_200_000).toISOString();
-    const file = writeConfig(join(folder(context), "past.csv"), `time,${NAME}\n${time},33\n`);
-    await run(hall, "history", "import", file, "--room", "copy", "--yes");
+    const file = writeConfig(
+      join(folder(context), "past.csv"),
+      `time,${NAME} (${UNIT})\n${time},33\n`,
+    );
+    const imported = await hall.cli("history", "import", file, "--room", "copy", "--yes");
+    assert.equal(imported.code, 0, imported.stderr);
+    assertShows(imported.stdout + imported.stderr, [], "history import");
+    assert.doesNotMatch(await run(hall, "history", "copy", NAME, "--csv"), /Copy custom/);
 
     await page.goto("about:blank");
     await page.goto(`${hall.api}/#/room/copy?table=yes`);

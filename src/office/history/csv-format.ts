@@ -11,6 +11,7 @@ import { settingsFeature } from "../settings/feature.ts";
 import { officeWeek } from "../settings/week.ts";
 import type { Span } from "./charts.ts";
 import type { History } from "./history.ts";
+import { nameImportedSensor } from "./shared/imported-sensor.ts";
 import { explainIncomplete } from "./shared/incomplete.ts";
 
 export interface CsvFormat {
@@ -31,10 +32,11 @@ export function csvFormat({ replica, use }: FeatureContext, requestedDegrees?: D
   return { zone: officeWeek(replica).zone, degrees, nameSensor: (key) => nameSensor(key, replica) };
 }
 
-/** Returns a sensor's key with its device's name. A removed or imported device only has its ID. */
+/** Returns a sensor's key with its device's name. A removed device only has its ID. */
 export function nameSensor(sensorKey: string, replica: Replica): string {
   const id = deviceOfSensor(sensorKey);
-  return (officeDevices(replica).get(id)?.name ?? id) + sensorKey.slice(id.length);
+  const name = officeDevices(replica).get(id)?.name ?? nameImportedSensor(id) ?? id;
+  return name + sensorKey.slice(id.length);
 }
 
 /**

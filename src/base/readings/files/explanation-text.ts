@@ -4,6 +4,7 @@
 import type { LanguageCode } from "../../language/languages.ts";
 import { textsIn } from "../../language/translate.ts";
 import { zonedText } from "../../time/zoned-text.ts";
+import { customName, isCustomKind } from "../custom-kind.ts";
 import type { ExplainedColumn, Explanation } from "./interpret.ts";
 import type { UnitSource } from "./meanings.ts";
 import { fileReasonText, skippedText } from "./reasons.ts";
@@ -75,5 +76,6 @@ function cellsOf(column: ExplainedColumn): readonly string[] {
   const rounded = (value: number) => +value.toFixed(2);
   const range = `${values.toLocaleString("en")} (min ${rounded(min)}, max ${rounded(max)})`;
   const source = unit_from && SOURCES[unit_from];
-  return [label, room || "(unknown)", kind, source === null ? "" : `${unit} (${source})`, range];
+  const name = isCustomKind(kind) ? customName(kind) : kind;
+  return [label, room || "(unknown)", name, source === null ? "" : `${unit} (${source})`, range];
 }

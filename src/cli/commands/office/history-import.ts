@@ -4,6 +4,7 @@ import { basename } from "node:path";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { EXIT, ExitError } from "#base/exit";
 import { textsIn } from "#base/language/translate";
+import { rememberMeasurements } from "#base/readings/custom-kind";
 import {
   type Corrections,
   checkAllApply,
@@ -104,6 +105,7 @@ async function importFiles(cli: Cli, paths: readonly string[], options: ImportOp
   if (options.timeZone !== undefined) await checkZone(options.timeZone);
   // A preview without rooms is only requested to learn the office's time zone and measurements.
   const { time_zone, measurements = [] } = await preview([]);
+  rememberMeasurements(measurements);
   const timeZone = options.timeZone ?? time_zone;
 
   let files = await readFiles(cli, paths, { ...options, timeZone, measurements });

@@ -105,15 +105,23 @@ function showOne(cli: Cli, key: string, current: SettingsDocument): void {
 }
 
 async function set(cli: Cli, key: string, words: readonly string[]): Promise<void> {
-  const path = key.split(".");
+  // A measurement's name can contain dots, as in `measurements.PM0.3.unit`.
+  const [, measurement, field] = /^measurements\.(.+?)(?:\.(name|unit|aliases))?$/.exec(key) ?? [];
+  const path = measurement
+    ? ["measurements", measurement, ...(field ? [field] : [])]
+    : key.split(".");
   const text = words.join(" ");
   if (text === "null") {
     return cli.report(await change(cli, withValue({}, path, null)), `Cleared ${key}.\n`);
   }
 
   // Don't parse secrets as YAML, which could read them as numbers or cut them off at a "#". A
-  // channel name that starts with "#" would be read as a comment too.
-  const isText = SECRET_NAME.test(path.at(-1) ?? "") || text.startsWith("#");
+  // channel name that starts with "#" would be read as a comment too, and the unit "%" is invalid.
+  const isText =
+    field === "name" ||
+    field === "unit" ||
+    SECRET_NAME.test(path.at(-1) ?? "") ||
+    text.startsWith("#");
   const value = isText ? text : parseYamlValue(key, text);
   const saved = await change(cli, withValue({}, path, value));
 

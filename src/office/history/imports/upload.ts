@@ -6,8 +6,6 @@
 import { toHex } from "#base/bytes/bytes";
 import { refusal } from "#base/problems/refusals";
 import { isPlausible, unitOf } from "#base/readings/kind";
-import { idStem } from "#base/text/readable-id";
-import { hashOf } from "#base/text/room-name";
 import { DAY_MS, SECOND_MS } from "#base/time/time";
 import type { Caller } from "#feature/caller";
 import type { FeatureContext } from "#feature/feature";
@@ -18,6 +16,7 @@ import { roomsFeature } from "../../rooms/feature.ts";
 import { findOrAddRoom } from "../../rooms/room-lifecycle.ts";
 import type { ImportResultDocument, UploadedReadings } from "../schemas.ts";
 import { UPLOAD_DAYS_MAX } from "../shared/import-limits.ts";
+import { identifySensor } from "../shared/imported-sensor.ts";
 import { importTable } from "../tables.ts";
 import type { BlockStore } from "./block-store.ts";
 import { type PastReading, type PastReadings, packBlocks } from "./blocks.ts";
@@ -156,9 +155,4 @@ function checkValues({ kind, values, summaries }: UploadedReadings): void {
     422,
     refusal("import-value-impossible", { value: impossible, kind, unit: unitOf(kind) }),
   );
-}
-
-/** Returns an ID that no real device has, and that is the same in every file with this sensor. */
-function identifySensor(name: string, room: string): string {
-  return `imported-${idStem(name || room)}-${hashOf(`${room} ${name}`)}`;
 }
