@@ -76,7 +76,7 @@ test("the keyboard reaches all controls, and the first one skips to the content"
 
   await page.locator("button.skip").focus();
   const reached = new Set<string>();
-  const last = page.locator('footer a[href="/openapi.json"]:focus');
+  const last = page.locator(".mesh-card .pi-label:focus");
   for (let presses = 0; presses < FOCUS_STOPS_MAX && (await last.count()) === 0; presses++) {
     await page.keyboard.press("Tab");
     reached.add(String(await page.evaluate("document.activeElement.textContent")));
@@ -87,8 +87,7 @@ test("the keyboard reaches all controls, and the first one skips to the content"
     "Search or ask/",
     "Kitchen",
     "Set target",
-    "metrics",
-    "API",
+    "All 6 Pis are in sync",
   ]) {
     assert.ok(reached.has(name), `${name} in ${[...reached].join(", ")}`);
   }

@@ -57,7 +57,7 @@ test("the page shows rooms, nodes and connections, and loads nothing from other 
   await page.getByText("2 rooms are stuffy").waitFor();
   await page.getByText("Workshop is too cold").waitFor();
   await page.getByRole("status").filter({ hasText: "live" }).waitFor();
-  for (const role of ["banner", "main", "contentinfo"] as const) {
+  for (const role of ["banner", "main"] as const) {
     assert.equal(await page.getByRole(role).count(), 1, role);
   }
   await screenshot(page, "light");

@@ -7,15 +7,7 @@ import { nodesFeature } from "#office/nodes/feature";
 import type { NodeView } from "#office/nodes/node-views";
 import { problemAt } from "#office/nodes/problems";
 import type { MemoryPi } from "../support/memory-office.ts";
-import {
-  accessibilityIssues,
-  PHONE,
-  screenshot,
-  skip,
-  tableRow,
-  WALL,
-  waitForText,
-} from "./chromium.ts";
+import { accessibilityIssues, PHONE, screenshot, skip, tableRow, WALL } from "./chromium.ts";
 import { assignFloors, nodesIn } from "./large-office.ts";
 import { serveDashboard, startOffice } from "./served-office.ts";
 import { browser } from "./shared-browser.ts";
@@ -71,7 +63,7 @@ async function openPicture(context: TestContext, pi: MemoryPi) {
   const { port, stop, refresh } = await serveDashboard(context, pi);
   const opened = await openPage(browser, context, port, { reducedMotion: "reduce" });
   await opened.page.evaluate(`location.hash = "#/pis"`);
-  await opened.page.locator(".mesh-picture").waitFor();
+  await opened.page.locator(".panel.mesh-picture").waitFor();
   return { ...opened, stop, refresh };
 }
 
@@ -143,24 +135,29 @@ test("an offline Pi keeps its place and loses its connections", { skip }, async 
 
   await page.locator(".pi-disc.is-offline").click();
   await page.locator("#pi-title", { hasText: "kitchen-pi" }).waitFor();
+  await page.locator(".facts div", { hasText: /^ConnectionsNone$/ }).waitFor();
+
+  await page.evaluate(`location.hash = "#/pis/lab-pi"`);
+  await page.locator(".pi-connections").waitFor();
+  const neighbours = await page.locator(".pi-connections a").allTextContents();
+  assert.deepEqual(neighbours, ["hall-pi", "meeting-room-pi", "open-space-pi"]);
   assert.deepEqual(problems, []);
 });
 
-test("the summary and the counts include offline Pis even before there is an alert", {
+test("the counts include offline Pis even before there is an alert", {
   skip,
 }, async (context) => {
   const [pi] = await startOffice(context, roomsOf(1));
   context.mock.method(pi.use(alertsFeature), "list", () => []);
   const { page, refresh } = await openPicture(context, pi);
-  const summary = page.locator(".page-summary");
-  await waitForText(summary, /^All Pis are working$/);
+  await page.getByRole("link", { name: "Need attention 0" }).waitFor();
 
   const nodes = connectedNodes(pi, 5).map((view, index) =>
     index > 2 ? { ...view, state: "offline" as const, connections: [] } : view,
   );
   mockNodes(context, pi, nodes);
   refresh("nodes", "mesh");
-  await waitForText(summary, /^2 Pis need attention$/);
+  await page.getByRole("link", { name: "Need attention 2" }).waitFor();
 
   await page.getByRole("link", { name: "Offline 2" }).click();
   await tableRow(page, "Online").first().waitFor({ state: "detached" });
@@ -180,7 +177,62 @@ test("the picture doesn't claim that the Pis are in sync while none is respondin
     .getByRole("heading", { name: "No Pi is responding" })
     .waitFor();
   assert.equal(await page.getByText("Serving dashboard").count(), 0);
-  assert.equal(await page.getByText("All Pis are working").count(), 0);
+});
+
+/** Records the Pi of each pulse whose animation starts. */
+const RECORD_PULSES = `window.pulses = [];
+  document.addEventListener("animationstart", ({ target }) => {
+    if (target.matches(".pi-pulse")) pulses.push(target.closest("a").getAttribute("href"));
+  })`;
+
+for (const path of ["#/", "#/pis"]) {
+  test(`on ${path}, a Pi only lights up for its own reading, while someone can see it`, {
+    skip,
+  }, async (context) => {
+    const [pi, kitchen = assert.fail()] = await startOffice(context, roomsOf(3));
+    const { port } = await serveDashboard(context, pi);
+    const { page } = await openPage(browser, context, port, { reducedMotion: "no-preference" });
+    await page.evaluate(`location.hash = "${path}"; ${RECORD_PULSES}`);
+    await page
+      .locator(path === "#/" ? ".mesh-card .pi-disc" : ".panel .pi-disc")
+      .first()
+      .waitFor();
+
+    const measure = async (degC: number) => {
+      await pi.office.run(10_000);
+      kitchen.measure(degC);
+      await pi.office.run(100);
+      await page.locator(".pi-label", { hasText: `Kitchen ${degC}°` }).waitFor();
+      await page.evaluate("new Promise((done) => requestAnimationFrame(() => setTimeout(done)))");
+    };
+    await measure(20.1);
+    await measure(20.2);
+    await page.waitForFunction("pulses.length > 0");
+    const pulses = await page.evaluate<string[]>("pulses.splice(0)");
+    assert.ok(pulses.every((href) => decodeURIComponent(href).endsWith(kitchen.host.id)));
+
+    await page.emulateMedia({ reducedMotion: "reduce" });
+    await page.evaluate("pulses.length = 0");
+    await measure(20.3);
+    assert.equal(await page.evaluate("pulses.length + document.getAnimations().length"), 0);
+
+    await page.evaluate(`Object.defineProperty(document, "hidden", { value: true })`);
+    await measure(20.4);
+    assert.equal(await page.locator(".pi-pulse").count(), 0);
+  });
+}
+
+test("a browser may translate the manual, but no page with live values", {
+  skip,
+}, async (context) => {
+  const [pi] = await startOffice(context, roomsOf(1));
+  const { page } = await openPicture(context, pi);
+  const pages = { "/": false, "/wall": false, "/sign?room=open-space": false, "/manual/": true };
+
+  for (const [path, mayTranslate] of Object.entries(pages)) {
+    await page.goto(new URL(path, page.url()).href);
+    assert.equal(await page.evaluate("document.body.translate"), mayTranslate, path);
+  }
 });
 
 test("a ring of 1 to 10 Pis fits on a phone, even with a long name", { skip }, async (context) => {

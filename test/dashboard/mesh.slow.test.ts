@@ -181,7 +181,7 @@ test("the dashboard follows a real mesh through changes, a partition and the los
     return readings.includes('"contact"');
   };
   await until("the window contact is heard", hasContact, SETTLE_MS_MAX);
-  await page.getByRole("link", { name: "Simulate failure" }).waitFor();
+  await page.getByRole("link", { name: "Try to break it" }).waitFor();
 
   // The page shows a floor plan change from another node, and its own change reaches a third.
   await demo.administrator.change(second, [placeTable.change("kitchen", { x: 0.25, y: 0.5 })]);

@@ -34,7 +34,7 @@ async function changePasswordSlowly(page: Page, beforeChange: () => Promise<unkn
   await page.route("**/password", async (route) => {
     await beforeChange();
     const response = await route.fetch();
-    const failover = page.locator("footer", { hasText: "hall" });
+    const failover = page.locator('.connection[title*="hall"]');
     await failover.or(page.locator(".connection.lost")).first().waitFor();
     await route.fulfill({ response });
   });

@@ -70,7 +70,7 @@ test("the demo office keeps working while a visitor simulates failures", {
   const page = await visit(browser, dashboard, WALL);
   const errors: string[] = [];
   page.on("pageerror", ({ message }) => errors.push(message));
-  await page.getByRole("link", { name: "Simulate failure" }).click();
+  await page.getByRole("link", { name: "Try to break it" }).click();
   await page.getByText("open-space-pi is controlling the lab's heater").waitFor();
   await page.getByText("5 Pis, 7 connections").waitFor();
 

@@ -39,11 +39,11 @@ export class Tab {
     private readonly office: GuideOffice,
   ) {}
 
-  /** The Pi that sends the live data, as the footer names it. The wall has no footer. */
+  /** The Pi that sends the live data, as the sidebar names it. The wall has no sidebar. */
   async servingPi(): Promise<Host> {
-    const footer = (await this.page.getByRole("contentinfo").textContent()) ?? "";
-    const [, number] = /pi-(\d+)/.exec(footer) ?? [];
-    return this.office.pis.find((pi) => pi.number === Number(number)) ?? assert.fail(footer);
+    const name = (await this.page.locator(".connection[title]").getAttribute("title")) ?? "";
+    const [, number] = /pi-(\d+)/.exec(name) ?? [];
+    return this.office.pis.find((pi) => pi.number === Number(number)) ?? assert.fail(name);
   }
 
   /** Signs Nora in, in all tabs of this browser profile. */

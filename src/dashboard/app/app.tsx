@@ -80,8 +80,6 @@ export function App() {
   const audience = isAdministrator && !isFullScreen ? "administrators" : visitorAudience;
   const problems = useProblemsFor(audience, office);
 
-  const servingPiName = office?.self.name ?? location.host;
-
   // Each view, and each page of the settings, starts at the top.
   const settingsPage = route.view === "settings" && route.page;
   useEffect(() => window.scrollTo(0, 0), [route.view, settingsPage]);
@@ -137,24 +135,6 @@ export function App() {
             {!isAccessDenied && office === undefined && <NoOfficeYet connection={connection} />}
             {!isAccessDenied && office !== undefined && <View office={office} route={route} />}
           </main>
-          {/* These links send no token, so they only work if visitors have access. */}
-          <footer hidden={user?.visitor.role === "none"}>
-            <p>
-              {t("footer", { name: servingPiName })}{" "}
-              <a href="/v1/rooms" target="_blank" rel="noreferrer">
-                {t("roomData")}
-              </a>
-              ,{" "}
-              <a href="/metrics" target="_blank" rel="noreferrer">
-                {t("metrics")}
-              </a>
-              ,{" "}
-              <a href="/openapi.json" target="_blank" rel="noreferrer">
-                API
-              </a>
-              .
-            </p>
-          </footer>
         </div>
       </ProblemsContext.Provider>
       {FullScreenView === undefined && !isAccessDenied && mayHavePeople && <StayRegistered />}

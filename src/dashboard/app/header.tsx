@@ -47,7 +47,11 @@ export function Header({ office, connection, route }: Props & { readonly route: 
         )}
         <AccountMenu />
         <div class="office-state">
-          <p class={`connection ${connection.state}`} role="status">
+          <p
+            class={`connection ${connection.state}`}
+            role="status"
+            title={isLive ? office?.self.name : undefined}
+          >
             <Status tone={isLive ? "good" : "warning"}>
               {t(`connectionStates.${connection.state}`)}
             </Status>

@@ -18,7 +18,7 @@ export function BreakableMesh({ office }: { office: LiveOffice }) {
   const controls = useDemo();
   const demo = controls !== undefined && controls.state.nodes.length > 1 ? controls : undefined;
   const actionOf = demo && ((pi: NodeDocument) => <PowerButton pi={pi} demo={demo} />);
-  const partitioned = usePartitionedMesh(demo?.state, office.self.name);
+  const partitioned = usePartitionedMesh(demo?.state);
   const newConnections =
     demo?.state.connections.filter((connection) => connection.new).map(endsOf) ?? [];
   return (
@@ -35,17 +35,14 @@ export function BreakableMesh({ office }: { office: LiveOffice }) {
 }
 
 /** Describes both halves of the mesh while it is partitioned or rejoining, or returns undefined. */
-function usePartitionedMesh(
-  state: DemoDocument | undefined,
-  servingPi: string,
-): PartitionedMesh | undefined {
+function usePartitionedMesh(state: DemoDocument | undefined): PartitionedMesh | undefined {
   const t = useTexts("demo");
   // `apart` stays true after a partition has ended, until the Pis agree again.
   if (!state?.apart) return undefined;
 
   return {
     title: state.partitioned ? t("isPartitioned") : t("isRejoining"),
-    help: t("bothHalves", { pi: servingPi }),
+    help: t("bothHalves"),
     connections: state.connections.map(endsOf),
     pis: state.nodes.map(({ id, power }) => ({
       id,
@@ -94,11 +91,7 @@ function DemoPanel({ demo, servingPi }: { demo: DemoControls; servingPi: string 
         {partitioned && heater?.has_thermometer && t("withThermometer")}
       </p>
       <div class="demo-network">
-        <button
-          type="button"
-          class={partitioned ? undefined : "secondary"}
-          onClick={() => demo.ask("POST", partitioned ? "heal" : "partition")}
-        >
+        <button type="button" onClick={() => demo.ask("POST", partitioned ? "heal" : "partition")}>
           {partitioned ? t("heal") : t("partition")}
         </button>
         {partitioned && <Halves demo={demo} />}

@@ -9,7 +9,7 @@ export function DemoLink() {
   const isDemo = useIsDemo();
   if (!isDemo) return null;
   return (
-    <a class="button secondary" href="#/pis">
+    <a class="button" href="#/pis">
       {t("tryUnplugging")}
     </a>
   );

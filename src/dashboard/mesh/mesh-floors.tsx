@@ -10,7 +10,7 @@ import { floorTitle } from "../floors/floors.tsx";
 import { compareNames, roomName } from "../texts/format.ts";
 import { useTexts } from "../texts/locale.ts";
 import { arcPath, listNeighbours, type PiConnection } from "./mesh-layout.ts";
-import { lookClass, type PicturedPi, PiLabel, PiSign } from "./pictured-pi.tsx";
+import { lookClass, type PicturedPi, PiLabel, PiSign, Pulse } from "./pictured-pi.tsx";
 
 interface Props {
   readonly pis: readonly PicturedPi[];
@@ -58,6 +58,7 @@ export function MeshFloors({ pis, connections, rooms, actionOf }: Props) {
         />
         <span class={`pi-disc ${lookClass(pictured)}${neighbourClass}`}>
           {pictured.look !== "working" && <PiSign look={pictured.look} />}
+          <Pulse arrival={pictured.arrival} />
         </span>
       </span>
     );

@@ -2,14 +2,18 @@
 // data agrees, as seen by the Pi that serves the page. A few Pis are drawn on a ring, and a larger
 // number as dots on their floors.
 
+import { currentValue } from "#office/rooms/shared/current-value";
 import { useShared } from "../browser/shared.ts";
 import { useTexts } from "../texts/locale.ts";
 import "./mesh-picture.css";
 import type { ComponentChildren } from "preact";
 import type { MeshDocument, NodeDocument } from "#office/nodes/schemas";
+import type { ReadingDocument } from "#office/rooms/schemas";
 import { isOfficeLost, type LiveOffice } from "../connection/office.ts";
+import { useReadings } from "../devices/use-devices.ts";
 import { useProblems } from "../problems/reader-problems.ts";
 import { compareNames } from "../texts/format.ts";
+import { useArrivals } from "./arrivals.ts";
 import { MeshFloors } from "./mesh-floors.tsx";
 import {
   listNeighbours,
@@ -45,9 +49,18 @@ interface Props {
   readonly newConnections: readonly PiConnection[];
 }
 
-export function MeshPicture({ office, actionOf, partitioned, newConnections }: Props) {
+/**
+ * Returns the Pis and the connections to draw, and whether the Pis are in sync. `readings` is passed
+ * on to `useArrivals`.
+ */
+export function usePicturedMesh(
+  office: LiveOffice,
+  partitioned?: PartitionedMesh,
+  readings?: readonly ReadingDocument[],
+) {
   const { nodes, mesh } = office;
   const t = useTexts("mesh");
+  const arrivals = useArrivals(office, readings);
   const problems = useProblems();
   // This is true while the browser can't reach any Pi, and only has the last known data.
   const isDisconnected = useShared(isOfficeLost);
@@ -56,9 +69,6 @@ export function MeshPicture({ office, actionOf, partitioned, newConnections }: P
     (left, right) => compareNames(left.name, right.name) || compareNames(left.id, right.id),
   );
   const connections = partitioned?.connections ?? workingConnections(sorted, mesh);
-  const highlighted = connections.filter((connection) =>
-    newConnections.some((added) => added.join() === connection.join()),
-  );
 
   const inPartition = new Map(partitioned?.pis.map((pi) => [pi.id, pi]));
   const lookOf = ({ id, state }: NodeDocument): PiLook => {
@@ -66,11 +76,17 @@ export function MeshPicture({ office, actionOf, partitioned, newConnections }: P
     if (state !== "online") return state;
     return problems.about("pi", id).length > 0 ? "attention" : "working";
   };
+  const temperatureIn = (room: string) => {
+    const reading = office.rooms.get(room)?.readings.temperature;
+    return reading && currentValue(reading);
+  };
   const pis = sorted.map(
     (pi): PicturedPi => ({
       pi,
       look: lookOf(pi),
       half: inPartition.get(pi.id)?.half,
+      arrival: arrivals.get(pi.id),
+      temperature: temperatureIn(pi.room),
       isServing: !isDisconnected && pi.id === mesh.self,
       neighbours: listNeighbours(pi.id, connections)
         .flatMap((id) => nodes.get(id)?.name ?? [])
@@ -78,24 +94,30 @@ export function MeshPicture({ office, actionOf, partitioned, newConnections }: P
     }),
   );
 
-  const offline = pis.filter(({ look }) => look === "offline" || look === "stopped").length;
   const agreement = isDisconnected ? "no-answer" : mesh.agreement.state;
-  const agreementTitle =
+  const title =
     agreement === "all-agree" && mesh.agreement.agreeing === 2
       ? t("agreement.both-agree")
       : t(`agreement.${agreement}`, { count: mesh.agreement.agreeing });
+  return { pis, connections, agreement, title } as const;
+}
+
+export function MeshPicture({ office, actionOf, partitioned, newConnections }: Props) {
+  const t = useTexts("mesh");
+  const readings = useReadings(office).data;
+  const { pis, connections, agreement, title } = usePicturedMesh(office, partitioned, readings);
+  const offline = pis.filter(({ look }) => look === "offline" || look === "stopped").length;
+  const highlighted = connections.filter((connection) =>
+    newConnections.some((added) => added.join() === connection.join()),
+  );
 
   return (
     <section class="panel mesh-picture" aria-label={t("picture")}>
       <div class="mesh-summary">
-        {partitioned && !isDisconnected ? (
+        {partitioned && agreement !== "no-answer" ? (
           <Agreement state="differing" title={partitioned.title} help={partitioned.help} />
         ) : (
-          <Agreement
-            state={agreement}
-            title={agreementTitle}
-            help={t(`agreementHelp.${agreement}`)}
-          />
+          <Agreement state={agreement} title={title} help={t(`agreementHelp.${agreement}`)} />
         )}
         <p class="mesh-count">
           <span>
@@ -120,6 +142,7 @@ export function MeshPicture({ office, actionOf, partitioned, newConnections }: P
       ) : (
         <MeshFloors pis={pis} connections={connections} rooms={office.rooms} actionOf={actionOf} />
       )}
+      <p class="note mesh-legend">{t("legend")}</p>
     </section>
   );
 }

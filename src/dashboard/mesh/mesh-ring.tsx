@@ -9,17 +9,17 @@ import { useState } from "preact/hooks";
 import type { NodeDocument } from "#office/nodes/schemas";
 import { piHref } from "../browser/route.ts";
 import { type PiConnection, partitionLine, ringLayout, ringPath } from "./mesh-layout.ts";
-import { lookClass, type PicturedPi, PiLabel, PiSign } from "./pictured-pi.tsx";
+import { lookClass, type PicturedPi, PiLabel, PiSign, Pulse } from "./pictured-pi.tsx";
 
 interface Props {
   readonly pis: readonly PicturedPi[];
   readonly connections: readonly PiConnection[];
   /** The items of `connections` to highlight. They are compared by identity. */
-  readonly newConnections: readonly PiConnection[];
-  readonly actionOf: ((pi: NodeDocument) => ComponentChildren) | undefined;
+  readonly newConnections?: readonly PiConnection[];
+  readonly actionOf?: ((pi: NodeDocument) => ComponentChildren) | undefined;
 }
 
-export function MeshRing({ pis, connections, newConnections, actionOf }: Props) {
+export function MeshRing({ pis, connections, newConnections = [], actionOf }: Props) {
   // This is the ID of the hovered or focused Pi, whose connections are highlighted, or "" for none.
   const [pointedAt, setPointedAt] = useState("");
   const layout = ringLayout(pis.length);
@@ -69,6 +69,7 @@ export function MeshRing({ pis, connections, newConnections, actionOf }: Props) 
             {...pointerHandlers(id)}
           >
             <PiSign look={pictured.look} />
+            <Pulse arrival={pictured.arrival} />
           </a>
         ))}
       </div>

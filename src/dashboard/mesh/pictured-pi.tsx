@@ -1,9 +1,13 @@
 // The label and the status icon of a single Pi, which both layouts of the mesh picture share.
 
+import { SECOND_MS } from "#base/time/time";
 import type { NodeDocument } from "#office/nodes/schemas";
 import { piHref } from "../browser/route.ts";
+import { useIsPhone } from "../browser/screen-size.ts";
+import { useTimedText } from "../browser/timers.ts";
 import { roomName } from "../texts/format.ts";
-import { useTexts } from "../texts/locale.ts";
+import { useLocale, useTexts } from "../texts/locale.ts";
+import type { Arrival } from "./arrivals.ts";
 
 /**
  * The state in which a Pi is drawn. "attention" means that it is online but has a problem. An
@@ -17,6 +21,9 @@ export interface PicturedPi {
   readonly look: PiLook;
   /** The side of a known network partition that the Pi is on, which is 1 or 2. */
   readonly half: number | undefined;
+  readonly arrival: Arrival | undefined;
+  /** The current temperature of the Pi's room, in °C. */
+  readonly temperature: number | undefined;
   /** Whether the dashboard gets its data from this Pi. */
   readonly isServing: boolean;
   /** The names of the Pis to which this Pi has a working connection. */
@@ -28,21 +35,42 @@ export function lookClass({ look, isServing }: PicturedPi): string {
   return `is-${look}${isServing ? " is-serving" : ""}`;
 }
 
-/** The name, room and state of a Pi. Screen readers also hear its connections. */
+/** The name and room of a Pi, with its problem or its latest reading. Screen readers also hear its connections. */
 export function PiLabel({ pictured }: { pictured: PicturedPi }) {
   const t = useTexts("mesh");
-  const { pi, look, half, isServing, neighbours } = pictured;
-  const state = half && look === "working" ? t("inHalf", { half }) : t(`looks.${look}`);
+  const { pi, look, half, arrival, temperature, isServing, neighbours } = pictured;
+  const { format } = useLocale();
+  const isPhone = useIsPhone();
+  const state = useTimedText((nowMs) => {
+    if (look !== "working") return t(`looks.${look}`);
+    if (half) return t("inHalf", { half });
+    if (arrival === undefined) return t("looks.working");
+
+    // On a phone, a longer text would wrap now and then, and move the buttons below it.
+    const ago = format.ago((nowMs - arrival.measuredMs) / SECOND_MS);
+    return isPhone ? ago : t("lastReading", { ago });
+  });
+
   return (
     <a class={`pi-label ${lookClass(pictured)}`} href={piHref(pi.id)}>
-      <b>{pi.name}</b> <span class="pi-room">{roomName(pi.room)}</span>{" "}
-      {(look !== "working" || !isServing) && <span class="pi-look">{state} </span>}
+      <b>{pi.name}</b>{" "}
+      <span class="pi-room">
+        {roomName(pi.room)}
+        {!isPhone && temperature !== undefined && ` ${format.temperature(temperature)}`}
+      </span>{" "}
       {isServing && <span class="pi-serving">{t("serving")} </span>}
+      <span class="pi-look">{state} </span>
       {neighbours.length > 0 && (
         <span class="visually-hidden">{t("connectedTo", { names: neighbours.join(", ") })}</span>
       )}
     </a>
   );
+}
+
+/** A ring that spreads from a Pi once. A new key makes a new element, which plays the animation. */
+export function Pulse({ arrival }: Pick<PicturedPi, "arrival">) {
+  if (!arrival?.isNew) return null;
+  return <span key={arrival.at} class="pi-pulse" />;
 }
 
 /** A chip with its pins. */

@@ -4,11 +4,10 @@
 import { trueFirst } from "../browser/sorting.ts";
 import "./pis.css";
 import type { NodeDocument } from "#office/nodes/schemas";
-import { useQuery } from "../browser/address.ts";
 import { ADD_PI_HREF, piHref } from "../browser/route.ts";
-import { useShared } from "../browser/shared.ts";
 import { currentAge, useTimedText } from "../browser/timers.ts";
-import { isOfficeLost, type LiveOffice, type Received } from "../connection/office.ts";
+import type { LiveOffice, Received } from "../connection/office.ts";
+import { useUser } from "../connection/user.ts";
 import { BreakableMesh } from "../demo/breakable-mesh.tsx";
 import { hasDemoData } from "../demo/demo-data.ts";
 import { Icon } from "../parts/icon.tsx";
@@ -29,6 +28,7 @@ import { useUpdates } from "../updates/use-updates.ts";
  * data, so Pis that are in sync have the same one.
  */
 const DIGEST_SHOWN = 8;
+const API_PATHS = ["/v1/rooms", "/metrics", "/openapi.json"];
 
 type Pi = Received<NodeDocument>;
 
@@ -37,8 +37,6 @@ export function PiList({ office }: { office: LiveOffice }) {
   const tCommon = useTexts("common");
   const t = useTexts("mesh");
   const problems = useProblems();
-  const isDisconnected = useShared(isOfficeLost);
-  const chosenFilter = useQuery().get("show");
   const updates = useUpdates();
 
   const isOffline = ({ state }: Pi) => state !== "online";
@@ -48,8 +46,6 @@ export function PiList({ office }: { office: LiveOffice }) {
     (left, right) =>
       trueFirst(needsAttention(left), needsAttention(right)) || compareNames(left.name, right.name),
   );
-  const count = pis.filter(needsAttention).length;
-  const summary = count > 0 ? t("list.troubled", { count }) : t("list.allWell");
 
   const options: readonly CountedOption<Pi>[] = [
     { value: "all", title: tCommon("allPis"), icon: "pis", matches: () => true },
@@ -69,9 +65,8 @@ export function PiList({ office }: { office: LiveOffice }) {
     },
   ];
 
-  const isFiltered = chosenFilter === "offline" || chosenFilter === "problems";
   // In the demo, the picture has buttons that "break" the mesh, for example by unplugging a Pi.
-  const picture = !isFiltered && <BreakableMesh office={office} />;
+  const picture = <BreakableMesh office={office} />;
   // The picture normally comes last, because it would push the table off the screen. In the demo it
   // comes first, because it contains the demo's controls.
   const isPictureFirst = hasDemoData(office);
@@ -103,17 +98,14 @@ export function PiList({ office }: { office: LiveOffice }) {
 
   return (
     <div class="pi-list">
-      <PageTitle
-        title={tCommon("tabs.pis")}
-        summary={isDisconnected ? tCommon("connectionStates.lost") : summary}
-      >
-        <a class="button" href={ADD_PI_HREF}>
+      <PageTitle title={tCommon("tabs.pis")}>
+        <a class={isPictureFirst ? "button secondary" : "button"} href={ADD_PI_HREF}>
           <Icon name="add" /> {tCommon("addPi")}
         </a>
       </PageTitle>
       {updates.data && <UpdateNews office={office} updates={updates.data} />}
-      <FilterCounts path="#/pis" rows={pis} options={options} />
       {isPictureFirst && picture}
+      <FilterCounts path="#/pis" rows={pis} options={options} />
       <DataTable
         label={tCommon("tabs.pis")}
         rows={pis}
@@ -153,9 +145,17 @@ export function PiState({ pi: { state, age_s: ageS, receivedMs } }: { readonly p
   );
 }
 
-/** Shows the replica's digest and the office's ID, which are mainly of use to developers. */
+/** Shows the replica's digest, the office's ID and links to the API, which are for developers. */
 function Details({ office: { mesh } }: { office: LiveOffice }) {
   const t = useTexts("common");
+  // These links send no token, so they only work if visitors have access.
+  const paths = useUser()?.visitor.role === "none" ? [] : API_PATHS;
+  const links = paths.map((path) => (
+    <a key={path} class="api-link" href={path} target="_blank" rel="noreferrer">
+      {path}
+    </a>
+  ));
+
   return (
     <details class="mesh-details">
       <summary class="note">{t("details")}</summary>
@@ -163,6 +163,7 @@ function Details({ office: { mesh } }: { office: LiveOffice }) {
         facts={[
           [t("syncCheck"), mesh.digest.slice(0, DIGEST_SHOWN)],
           [t("officeId"), mesh.mesh],
+          ["API", links.length > 0 && links],
         ]}
       />
     </details>

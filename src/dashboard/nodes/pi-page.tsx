@@ -9,7 +9,7 @@ import { NAME_LENGTH_MAX } from "#base/readings/reading";
 import { roomKey } from "#base/text/room-name";
 import type { FindingDocument } from "#doctor/schemas";
 import type { NodeDocument } from "#office/nodes/schemas";
-import { roomHref } from "../browser/route.ts";
+import { piHref, roomHref } from "../browser/route.ts";
 import { askToSignIn, isSignedIn } from "../connection/credential.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { ReadFailure } from "../connection/read-status.tsx";
@@ -19,6 +19,7 @@ import { RoomNames, roomOfName, useNameAndRoomTexts } from "../devices/room-choi
 import { SubjectPage } from "../devices/subject-page.tsx";
 import { type Fields, Form, InputField } from "../forms/forms.tsx";
 import { useSaveEdit } from "../forms/use-save-edit.tsx";
+import { listNeighbours, workingConnections } from "../mesh/mesh-layout.ts";
 import { SecondaryButton } from "../parts/controls.tsx";
 import { Dialog } from "../parts/dialog.tsx";
 import { Icon } from "../parts/icon.tsx";
@@ -26,7 +27,7 @@ import { EmptyState, PageTitle } from "../parts/layout.tsx";
 import { Menu, MenuItem } from "../parts/menu.tsx";
 import { ProblemNotes } from "../problems/notes.tsx";
 import { useProblems } from "../problems/reader-problems.ts";
-import { roomName } from "../texts/format.ts";
+import { compareNames, roomName } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { PiUpdate } from "../updates/pi-update.tsx";
 import { PiState } from "./pi-list.tsx";
@@ -66,6 +67,7 @@ export function PiPage({ office, idOrName }: { office: LiveOffice; idOrName: str
   const room = roomName(pi.room);
   const facts = [
     [t("room"), office.rooms.has(pi.room) ? <a href={roomHref(pi.room)}>{room}</a> : room],
+    [t("piConnections"), <Connections key={pi.id} office={office} pi={pi} />],
     [t("version"), pi.version],
     [t("addresses"), pi.api.join(", ")],
     [t("responseTime"), rttMs !== null && `${format.number(rttMs, 1)} ms`],
@@ -88,6 +90,25 @@ export function PiPage({ office, idOrName }: { office: LiveOffice; idOrName: str
         {isAdministrator && <Findings pi={pi} />}
       </SubjectPage>
     </div>
+  );
+}
+
+/** Links to the Pis with which a Pi exchanges its data, like the lines in the picture of the mesh. */
+function Connections({ office: { nodes, mesh }, pi }: Props) {
+  const t = useTexts("common");
+  const neighbours = listNeighbours(pi.id, workingConnections([...nodes.values()], mesh))
+    .flatMap((id) => nodes.get(id) ?? [])
+    .sort((left, right) => compareNames(left.name, right.name));
+  if (neighbours.length === 0) return <>{t("noPiConnections")}</>;
+
+  return (
+    <ul class="pi-connections">
+      {neighbours.map(({ id, name }) => (
+        <li key={id}>
+          <a href={piHref(id)}>{name}</a>
+        </li>
+      ))}
+    </ul>
   );
 }
 

@@ -7,10 +7,11 @@ import { EmptyState, Loading } from "./layout.tsx";
 
 /**
  * Returns a component that calls `load` when it is mounted. It shows a placeholder until the code
- * has arrived, or an error if the download fails.
+ * has arrived, or an error if the download fails. An extra that needs neither passes `null`.
  */
 export function lazy<P extends object>(
   load: () => Promise<FunctionComponent<P>>,
+  fallback?: null,
 ): FunctionComponent<P> {
   let View: FunctionComponent<P> | undefined;
   return function Lazy(props) {
@@ -27,6 +28,7 @@ export function lazy<P extends object>(
     }, []);
 
     if (View !== undefined) return <View {...props} />;
+    if (fallback === null) return null;
     return state === "failed" ? <EmptyState icon="problem" title={t("noAnswer")} /> : <Loading />;
   };
 }

@@ -1,6 +1,7 @@
 // The dashboard's start page. It shows a headline about the office, who is in, and all rooms as
 // cards, in a list or on a floor plan.
 
+import type { ComponentChildren } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { hasReadings } from "#office/rooms/shared/document-readings";
 import { floorKey, hasSeveralFloors } from "#office/rooms/shared/floor-key";
@@ -29,6 +30,8 @@ import { isFree, needsAttention, type RoomRow, roomRows, searchText } from "./ro
 import { useLiveRooms } from "./shown-rooms.ts";
 
 const FirstSteps = lazy(async () => (await import("../access/first-steps.tsx")).FirstSteps);
+const MeshCard = lazy(async () => (await import("../mesh/home-mesh.tsx")).MeshCard, null);
+const MeshSummary = lazy(async () => (await import("../mesh/home-mesh.tsx")).MeshSummary, null);
 const PlanView = lazy(async () => (await import("./plan-view.tsx")).PlanView);
 const RoomPanel = lazy(async () => (await import("./room-panel.tsx")).RoomPanel);
 
@@ -55,7 +58,11 @@ export function OfficeView({ office }: { office: LiveOffice }) {
   const isDemo = hasDemoData(office);
   const isLarge = office.rooms.size > SMALL_OFFICE_ROOMS_MAX;
   // When space is short, the people go below the rooms, and a count at the top links to them.
-  const arePeopleFirst = !useIsPhone() && !isLarge;
+  const isPhone = useIsPhone();
+  const arePeopleFirst = !isPhone && !isLarge;
+  // The mesh never pushes a room down. Below a long list no one would find it, so a large office
+  // has it beside the title if there is space.
+  const isMeshInTitle = isLarge && !isPhone;
   // The first steps would push a critical alert off a small screen.
   const hasFirstSteps = useShared(showsFirstSteps) && !problems.all.some(isCritical);
 
@@ -64,7 +71,12 @@ export function OfficeView({ office }: { office: LiveOffice }) {
       {hasFirstSteps && <FirstSteps office={office} />}
       <PageTitle
         title={t("rooms")}
-        summary={isSimulated && <span class="tag">{t("simulatedData")}</span>}
+        summary={
+          <>
+            {isSimulated && <span class="tag">{t("simulatedData")}</span>}
+            {isMeshInTitle && <MeshSummary office={office} />}
+          </>
+        }
       >
         {isDemo && <DemoLink />}
         {mayAdd && (
@@ -89,7 +101,9 @@ export function OfficeView({ office }: { office: LiveOffice }) {
         </EmptyState>
       )}
       {arePeopleFirst && <WhosIn office={office} />}
-      <Rooms office={office} size={isLarge ? "large" : "small"} />
+      <Rooms office={office} size={isLarge ? "large" : "small"}>
+        {!isMeshInTitle && <MeshCard office={office} />}
+      </Rooms>
       {!arePeopleFirst && <WhosIn office={office} />}
     </div>
   );
@@ -115,8 +129,15 @@ function WallMenu({ office }: { office: LiveOffice }) {
   );
 }
 
+interface RoomsProps {
+  readonly office: LiveOffice;
+  readonly size: "small" | "large";
+  /** A card that follows the rooms. */
+  readonly children: ComponentChildren;
+}
+
 /** The rooms as cards, as a list or on the floor plan. All three share their filters. */
-function Rooms({ office, size }: { office: LiveOffice; size: "small" | "large" }) {
+function Rooms({ office, size, children }: RoomsProps) {
   const t = useTexts("common");
   const query = useQuery();
   const [view, setView] = useQueryChoice("view", VIEWS, size === "large" ? "list" : "cards");
@@ -149,11 +170,14 @@ function Rooms({ office, size }: { office: LiveOffice; size: "small" | "large" }
   const layouts = {
     list: undefined,
     cards: (shownRows: readonly RoomRow[]) => (
-      <ul class={`room-cards${isAllSimulated(office) ? " demo" : ""}`} aria-label={t("rooms")}>
-        {shownRows.map((row) => (
-          <RoomCard key={row.room.room} {...row} />
-        ))}
-      </ul>
+      <div class={`room-cards${isAllSimulated(office) ? " demo" : ""}`}>
+        <ul aria-label={t("rooms")}>
+          {shownRows.map((row) => (
+            <RoomCard key={row.room.room} {...row} />
+          ))}
+        </ul>
+        {children}
+      </div>
     ),
     plan: (shownRows: readonly RoomRow[]) => (
       <PlanView floors={floors} shown={new Set(shownRows.map(({ room }) => room.room))} />
@@ -184,6 +208,7 @@ function Rooms({ office, size }: { office: LiveOffice; size: "small" | "large" }
           />
         }
       />
+      {view !== "cards" && children}
     </>
   );
 }

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Page } from "playwright-core";
 
-const FRAME_MS = 250;
+const FRAME_MS = 100;
 /** A frame that does not change is shown for this long at most. */
 const STILL_MS_MAX = 2_000;
 const LAST_FRAME_MS = 5_000;
@@ -29,7 +29,7 @@ export async function writeGif(path: string, page: Page, action: (page: Page) =>
   let isOver = false;
   const record = async () => {
     while (!isOver) {
-      const png = await page.screenshot({ animations: "disabled" });
+      const png = await page.screenshot();
       if (!frames.at(-1)?.png.equals(png)) frames.push({ png, atMs: Date.now() });
       await sleep(FRAME_MS);
     }

@@ -146,7 +146,7 @@ export const PICTURES: readonly Picture[] = [
     reader: "visitor",
     path: "/",
     window: wideLaptop(780),
-    waitFor: [SPARKLINES],
+    waitFor: [SPARKLINES, "text=All 5 Pis are in sync"],
     prepare: (page) => page.getByText(/^Status unknown for/).waitFor({ state: "detached" }),
   },
   {
@@ -206,18 +206,23 @@ export const PICTURES: readonly Picture[] = [
     },
   },
   {
-    file: "unplug.gif",
+    file: "split.gif",
     reader: "visitor",
     path: "/#/pis",
-    window: { width: 1_400, height: 830 },
+    window: { width: 1_280, height: 780 },
     waitFor: ["text=open-space-pi is controlling the lab's heater", ALL_CONNECTED],
     async film(page) {
-      const button = page.getByRole("button", { name: "Unplug open-space-pi" });
+      await page.waitForTimeout(2 * PAUSE_MS);
+      await press(page, "Split the network in two");
+      for (const half of [0, 1]) {
+        await page.waitForTimeout(PAUSE_MS);
+        await page.locator(".half-choices").nth(half).getByRole("button").nth(half).click();
+      }
+
       await page.waitForTimeout(PAUSE_MS);
-      await button.hover();
-      await page.waitForTimeout(PAUSE_MS / 2);
-      await button.click();
-      await page.getByText(/(room|kitchen|lab|reception)-pi is controlling the lab/).waitFor();
+      await press(page, "Repair the network");
+      await page.getByText("The most recent target won").waitFor();
+      await page.getByText("All 5 Pis are in sync").waitFor();
       await page.waitForTimeout(PAUSE_MS);
     },
   },
