@@ -6,7 +6,7 @@ import { PageHelpLink } from "./help-link.tsx";
 import { Icon, type IconName } from "./icon.tsx";
 
 /** The meaning of a colour. "warm" and "cold" are only for values outside the comfort range. */
-export type Tone = "good" | "neutral" | "taken" | "warning" | "bad" | "warm" | "cold";
+export type Tone = "good" | "neutral" | "booked" | "in-use" | "warning" | "bad" | "warm" | "cold";
 
 interface PageTitleProps {
   readonly title: string;
