@@ -17,7 +17,7 @@ function room(name: string, degC: number, high = 25) {
   return { room: name.toLowerCase(), name, comfort: { low: 19, high }, points };
 }
 
-test("the history only colours values that are outside the room's own comfort range", {
+test("the history only uses strong colours for values outside the room's own comfort range", {
   skip,
 }, async (context) => {
   const { port } = await serveKitchen(context);

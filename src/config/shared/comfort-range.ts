@@ -27,6 +27,19 @@ export const DEFAULT_COMFORT: ComfortSettings = mapComfortFields((field) => {
   return Number(propertiesOf(COMFORT_KINDS[field]).comfort?.[side]);
 });
 
+/** A working thermostat keeps its room this close to the setpoint. */
+const SWING_DEGC = 1;
+
+/** Returns the comfortable temperatures in °C, widened to include a thermostat's `setpoints`. */
+export function findComfortableTemperatures(range: ComfortSettings, setpoints: readonly number[]) {
+  const limits = [range.temperature_low, range.temperature_high];
+  for (const degC of setpoints) {
+    limits.push(+(degC - SWING_DEGC).toFixed(2), +(degC + SWING_DEGC).toFixed(2));
+  }
+
+  return { low: Math.min(...limits), high: Math.max(...limits) };
+}
+
 /** The ways in which a room can be out of range. A view with space for one shows the first. */
 export const DISCOMFORTS = ["stuffy", "warm", "cold"] as const;
 export type Discomfort = (typeof DISCOMFORTS)[number];

@@ -6,20 +6,16 @@ import type { OfficeHistoryDocument } from "#office/history/schemas";
 import { useQueryChoice, withQuery } from "../browser/address.ts";
 import { roomHref } from "../browser/route.ts";
 import { ReadFailure } from "../connection/read-status.tsx";
+import { type ComfortSide, sideOf } from "../parts/colour-scale.ts";
 import { type Option, Select } from "../parts/controls.tsx";
 import { Icon } from "../parts/icon.tsx";
+import { ARROWS, ScaleLegend } from "../parts/scale-legend.tsx";
 import { compareNames } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { CatchUpNotice } from "./catch-up-notice.tsx";
 import { useHoursOutOfRange } from "./out-of-range.ts";
 import { type ChartPeriod, formatPeriod } from "./period.tsx";
-import {
-  type ComfortRange,
-  type ComfortSide,
-  drawStrips,
-  type Strip,
-  sideOf,
-} from "./strip-pictures.tsx";
+import { drawStrips, type Strip } from "./strip-pictures.tsx";
 import { type TimeMark, timeMarks } from "./time-marks.ts";
 
 const STATISTICS = ["lowest", "average", "highest"] as const;
@@ -41,10 +37,7 @@ const RANKS: Readonly<Record<Order, (row: Strip & HoursOutside) => number>> = {
   outside: ({ hours = 0 }) => -hours,
 };
 
-const SIGNS = {
-  above: { tone: "tone-warm", icon: "up" },
-  below: { tone: "tone-cold", icon: "down" },
-} as const;
+const TONES = { above: "tone-warm", below: "tone-cold" } as const;
 
 /** A tick that lies beyond this fraction of the axis has no room for its label. */
 const LABEL_SHARE_MAX = { weekday: 0.97, time: 0.88, date: 0.88 };
@@ -62,7 +55,7 @@ export function RoomStrips({ history, period }: Props) {
   const [pointedStep, setPointedStep] = useState<number>();
   // The time axis consists of `steps` equal intervals, and `timeOf` returns the start of one.
   // `ranges` are the rooms' comfort ranges.
-  const { strips, ranges, steps, timeOf } = useMemo(() => drawStrips(history), [history, t]);
+  const { strips, ranges, axis, steps, timeOf } = useMemo(() => drawStrips(history), [history, t]);
   const marks = useMemo(
     () => timeMarks(Date.parse(history.from), Date.parse(history.to), format),
     [history, format],
@@ -110,7 +103,12 @@ export function RoomStrips({ history, period }: Props) {
     <>
       <ReadFailure read={read} what="outOfRange" />
       {history.complete && read.data?.complete === false && <CatchUpNotice />}
-      <Legend ranges={ranges} text={text} />
+      <ScaleLegend kind={history.kind} ranges={ranges} axis={axis}>
+        <li>
+          <span class="swatches strip" /> {tCommon("noData")}
+        </li>
+        <li>{t("heights")}</li>
+      </ScaleLegend>
       <label class="strip-order">
         {tCommon("sortBy")} <Select options={orders} value={order} choose={setOrder} />
       </label>
@@ -203,8 +201,8 @@ function ComfortValue({ side, text }: { side: ComfortSide; text: string }) {
   if (side === "within") return <>{text}</>;
 
   return (
-    <span class={SIGNS[side].tone} title={t(`sides.${side}`)}>
-      <Icon name={SIGNS[side].icon} />
+    <span class={TONES[side]} title={t(`sides.${side}`)}>
+      <Icon name={ARROWS[side]} />
       {text}
       <span class="visually-hidden"> ({t(`sides.${side}`)})</span>
     </span>
@@ -217,44 +215,5 @@ function TimeOutside({ hours }: HoursOutside) {
 
   return (
     <span class={hours === 0 ? "muted" : undefined}>{`${formats.number(hours, 1)}\u00a0h`}</span>
-  );
-}
-
-interface LegendProps {
-  readonly ranges: readonly ComfortRange[];
-  text(value: number): string;
-}
-
-/** Explains the colours. It only states a limit's value if all rooms have the same limit. */
-function Legend({ ranges, text }: LegendProps) {
-  const tCommon = useTexts("common");
-  const t = useTexts("compare");
-  const entry = (side: keyof typeof SIGNS, end: keyof ComfortRange) => {
-    const [limit, ...others] = new Set(ranges.map((range) => range[end]).filter(Number.isFinite));
-    if (limit === undefined) return null;
-    return (
-      <li>
-        <i class={side} /> <Icon name={SIGNS[side].icon} />
-        {others.length === 0 ? t(`limits.${side}`, { limit: text(limit) }) : t(`sides.${side}`)}
-      </li>
-    );
-  };
-
-  const above = entry("above", "high");
-  const below = entry("below", "low");
-  return (
-    <ul class="strip-legend" aria-label={t("legend")}>
-      {below}
-      {above && (
-        <li>
-          <i class="within" /> {t("sides.within")}
-        </li>
-      )}
-      {above}
-      <li>
-        <i class="strip" /> {tCommon("noData")}
-      </li>
-      <li>{t("heights")}</li>
-    </ul>
   );
 }

@@ -1,20 +1,14 @@
 // Draws the history of each room as a "strip", which is a low bar chart with one bar per time step.
 // All rooms share one scale for the height of the bars, so that they can be compared. A bar's
-// colour only shows whether its value is outside that room's comfort range.
+// colour shows where its value lies in relation to that room's comfort range.
 
 import { groupBy } from "#base/group-by";
 import { isBooleanKind } from "#base/readings/kind";
 import type { OfficeHistoryDocument } from "#office/history/schemas";
 import { summarisePoints } from "#office/history/shared/point-figures";
+import { findShade, sideOf, type ValueRange } from "../parts/colour-scale.ts";
 import { roomText } from "../texts/format.ts";
 
-/** A room's comfort range. A side that has no limit is `-Infinity` or `Infinity`. */
-export interface ComfortRange {
-  readonly low: number;
-  readonly high: number;
-}
-
-export type ComfortSide = "below" | "within" | "above";
 export type Strip = ReturnType<typeof drawStrips>["strips"][number];
 
 /** The share of values ignored at each end of the scale, so that a spike can't flatten the bars. */
@@ -24,12 +18,7 @@ const HEIGHT = 100;
 /** The height of the bar for the lowest value, in SVG units. */
 const BAR_MIN = 15;
 
-export function sideOf(value: number, { low, high }: ComfortRange): ComfortSide {
-  if (value > high) return "above";
-  return value < low ? "below" : "within";
-}
-
-function rangeOf({ comfort }: OfficeHistoryDocument["rooms"][number]): ComfortRange {
+function rangeOf({ comfort }: OfficeHistoryDocument["rooms"][number]): ValueRange {
   return { low: comfort?.low ?? -Infinity, high: comfort?.high ?? Infinity };
 }
 
@@ -50,7 +39,13 @@ export function drawStrips(history: OfficeHistoryDocument) {
     new Date(fromMs + step * stepMs).toISOString();
 
   const ranges = history.rooms.map(rangeOf);
-  const heightOf = createScale(history, ranges);
+  const axis = findAxis(history, ranges);
+  // The bar of a yes-or-no kind such as motion disappears at 0.
+  const barMin = isBooleanKind(history.kind) ? 0 : BAR_MIN;
+  const heightOf = (value: number) => {
+    const share = Math.max(0, Math.min(1, (value - axis.low) / (axis.high - axis.low || 1)));
+    return Math.round(barMin + share * (HEIGHT - barMin));
+  };
 
   const strips = history.rooms.map((roomHistory) => {
     const { room, name, points } = roomHistory;
@@ -69,15 +64,24 @@ export function drawStrips(history: OfficeHistoryDocument) {
         .map(([time, mean]) => `M${stepOf(time)} ${HEIGHT}v-${height(mean)}h1V${HEIGHT}z`)
         .join("");
 
-    // Draw at most two paths per colour instead of one element per bar, so that the page stays fast
+    // Draw two paths per colour instead of one element per bar, so that the page stays fast
     // with 300 rooms.
+    const drawShades = (sidePoints: typeof points) => {
+      const byShade = groupBy(sidePoints, ([, mean]) => findShade(history.kind, mean, range, axis));
+      return [...byShade].map(([fill, shadePoints]) => (
+        <g key={fill} style={{ fill }}>
+          <path class="tint" d={bars(shadePoints, () => HEIGHT)} />
+          <path d={bars(shadePoints, heightOf)} />
+        </g>
+      ));
+    };
+
     const picture = (
       <svg viewBox={`0 0 ${steps} ${HEIGHT}`} preserveAspectRatio="none" aria-hidden="true">
         <path class="measured" d={bars(points, () => HEIGHT)} />
         {[...bySide].map(([side, sidePoints]) => (
           <g key={side} class={side}>
-            {side !== "within" && <path class="tint" d={bars(sidePoints, () => HEIGHT)} />}
-            <path d={bars(sidePoints, heightOf)} />
+            {drawShades(sidePoints)}
           </g>
         ))}
       </svg>
@@ -91,16 +95,16 @@ export function drawStrips(history: OfficeHistoryDocument) {
       figuresAt,
     };
   });
-  return { strips, ranges, steps, timeOf };
+  return { strips, ranges, axis, steps, timeOf };
 }
 
 /**
- * Returns a function that converts a value to the height of its bar. The scale always includes the
+ * Returns the values of the lowest and the tallest possible bar. This axis always includes the
  * comfort range, so that small variations don't look dramatic.
  */
-function createScale({ kind, rooms }: OfficeHistoryDocument, ranges: readonly ComfortRange[]) {
+function findAxis({ kind, rooms }: OfficeHistoryDocument, ranges: readonly ValueRange[]) {
   // For a yes-or-no kind such as motion, the mean is already a share from 0 to 1.
-  if (isBooleanKind(kind)) return (share: number) => Math.round(share * HEIGHT);
+  if (isBooleanKind(kind)) return { low: 0, high: 1 };
 
   const means = Float64Array.from(
     rooms.flatMap(({ points }) => points.map(([, mean]) => mean)),
@@ -109,9 +113,5 @@ function createScale({ kind, rooms }: OfficeHistoryDocument, ranges: readonly Co
   const limits = ranges.flatMap(({ low, high }) => [low, high]).filter(Number.isFinite);
   const low = Math.min(means[outlierCount] ?? 0, ...limits);
   const high = Math.max(means[means.length - 1 - outlierCount] ?? 0, ...limits);
-
-  return (value: number) => {
-    const share = Math.max(0, Math.min(1, (value - low) / (high - low || 1)));
-    return Math.round(BAR_MIN + share * (HEIGHT - BAR_MIN));
-  };
+  return { low, high };
 }

@@ -2,21 +2,15 @@
 
 import { useState } from "preact/hooks";
 import { propertiesOf } from "#base/readings/kind";
-import { mappingOf, withValue } from "#base/settings/values";
-import {
-  COMFORT_FIELDS,
-  COMFORT_KINDS,
-  type ComfortSettings,
-  DEFAULT_COMFORT,
-  mapComfortFields,
-} from "#config/shared/comfort-range";
+import { withValue } from "#base/settings/values";
+import { COMFORT_FIELDS, COMFORT_KINDS, type ComfortSettings } from "#config/shared/comfort-range";
 import type { SettingsDocument } from "#office/settings/schemas";
-import { adaptDefault } from "#office/settings/shared/default-temperatures";
 import { ReadFailure } from "../connection/read-status.tsx";
 import { useRead } from "../connection/use-read.ts";
 import { Amount } from "../forms/settings-controls.tsx";
 import { settingsTexts } from "../forms/settings-texts.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
+import { findOfficeRange } from "./comfort-range.ts";
 
 interface Props {
   /** The limits that the room overrides. It uses the office's values for the others. */
@@ -64,14 +58,4 @@ export function ComfortFields({ limits, change }: Props) {
       </div>
     </details>
   );
-}
-
-/** Returns the office's comfort range, with defaults for the limits that it hasn't set. */
-function findOfficeRange(settings: SettingsDocument): ComfortSettings {
-  const unit = mappingOf(settings.values.office).temperature_unit;
-  // In an office that uses °F, `adaptDefault` moves a temperature to the nearest whole °F.
-  const defaults = mapComfortFields((field) =>
-    adaptDefault(`comfort_range.${field}`, DEFAULT_COMFORT[field], unit),
-  );
-  return { ...defaults, ...mappingOf(settings.values.comfort_range) };
 }

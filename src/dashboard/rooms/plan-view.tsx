@@ -4,20 +4,26 @@
 
 import "./plan.css";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import type { ComfortSettings } from "#config/shared/comfort-range";
 import type { PlanDocument, PlanPlace, RoomDocument } from "#office/rooms/schemas";
 import { PICTURE_BYTES_MAX, PICTURES_MAX } from "#office/rooms/shared/plan-limits";
+import type { SettingsDocument } from "#office/settings/schemas";
 import { roomHref } from "../browser/route.ts";
 import { ReadFailure, ReadStatus } from "../connection/read-status.tsx";
 import { errorText, send } from "../connection/requests.ts";
 import { usePicture } from "../connection/use-picture.ts";
 import { useRead } from "../connection/use-read.ts";
 import type { Floor } from "../floors/floors.tsx";
+import { findShade, sideOf, type ValueRange } from "../parts/colour-scale.ts";
 import { SmallButton } from "../parts/controls.tsx";
+import { Icon } from "../parts/icon.tsx";
+import { ARROWS, ScaleLegend } from "../parts/scale-legend.tsx";
 import { type ProblemList, useProblems } from "../problems/reader-problems.ts";
 import { canWait, decideRoomLook, isCritical, isSerious } from "../problems/room-look.ts";
 import { roomName } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
-import { presenceText, stateClass } from "./presence.ts";
+import { findOfficeRange, findTemperatureRange } from "./comfort-range.ts";
+import { PresenceTag } from "./room-card.tsx";
 
 /** How often to reload the plan, because other people may be editing it too. */
 const REFRESH_MS = 10_000;
@@ -36,7 +42,7 @@ const DEFAULT_RATIO = 1.8;
 /** The maximum number of passes for moving labels apart. Any overlap that remains is accepted. */
 const SPREAD_ROUNDS = 40;
 /** Space between two labels, in pixels. */
-const LABEL_GAP = 4;
+const LABEL_GAP = 8;
 
 type PlanMode = "view" | "edit";
 
@@ -50,14 +56,24 @@ interface PlanViewProps {
 export function PlanView({ floors, shown }: PlanViewProps) {
   const read = useRead<PlanDocument>("/v1/plan", { everyMs: REFRESH_MS });
   const { data: plan, reload } = read;
+  const settings = useRead<SettingsDocument>("/v1/settings");
+  const comfort = settings.data && findOfficeRange(settings.data);
   return (
     <>
       <ReadStatus read={read} what="plan" />
+      <ReadFailure read={settings} what="settings" />
       {plan &&
         floors
           .filter(({ rooms }) => rooms.some(({ room }) => shown.has(room)))
           .map((floor) => (
-            <FloorPlan key={floor.key} floor={floor} shown={shown} plan={plan} refresh={reload} />
+            <FloorPlan
+              key={floor.key}
+              floor={floor}
+              shown={shown}
+              plan={plan}
+              comfort={comfort}
+              refresh={reload}
+            />
           ))}
     </>
   );
@@ -66,12 +82,14 @@ export function PlanView({ floors, shown }: PlanViewProps) {
 interface FloorPlanProps extends Pick<PlanViewProps, "shown"> {
   readonly floor: Floor;
   readonly plan: PlanDocument;
+  /** The office's comfort range. The rooms have no colour until it has loaded. */
+  readonly comfort: ComfortSettings | undefined;
   refresh(): unknown;
 }
 
 /** Shows the rooms of one floor on its plan, and lets the user edit that plan. */
 function FloorPlan(props: FloorPlanProps) {
-  const { shown, plan, refresh } = props;
+  const { shown, plan, comfort, refresh } = props;
   const { key: floor, title, rooms } = props.floor;
   const t = useTexts("common");
   /** The positions of the rooms that are being dragged or saved. They override the stored ones. */
@@ -83,6 +101,8 @@ function FloorPlan(props: FloorPlanProps) {
   const shownPicture = plan.pictures.find((picture) => picture.floor === floor);
   const pictureRead = usePicture(shownPicture && `/v1/plan/pictures/${shownPicture.id}`);
   const pictureUrl = pictureRead.data;
+  const shownRatio = shownPicture ? ratio : DEFAULT_RATIO;
+  const ranges = comfort && rooms.map((room) => findTemperatureRange(room, comfort));
 
   useSpreadLabels(planElement, mode);
 
@@ -111,6 +131,7 @@ function FloorPlan(props: FloorPlanProps) {
     <section class="surface floor-plan">
       <div class="control-row plan-title">
         <h3>{title || t("floorPlan")}</h3>
+        {ranges && <ScaleLegend kind="temperature" ranges={ranges} />}
         {mode === "edit" && (
           <label class="file-button small">
             {t("choosePicture")}
@@ -131,37 +152,42 @@ function FloorPlan(props: FloorPlanProps) {
       <p class="message" role="status">
         {error}
       </p>
-      <div
-        class={`plan ${mode}`}
-        ref={planElement}
-        style={{ "--ratio": shownPicture ? ratio : DEFAULT_RATIO }}
-      >
-        {pictureUrl !== undefined && (
-          <img
-            src={pictureUrl}
-            crossOrigin="anonymous"
-            alt={t("floorPlan")}
-            onLoad={({ currentTarget: { naturalWidth, naturalHeight } }) =>
-              setRatio(naturalHeight > 0 ? naturalWidth / naturalHeight : DEFAULT_RATIO)
-            }
-          />
-        )}
-        {rooms.map(
-          (room, index) =>
-            shown.has(room.room) && (
-              <Pin
-                key={room.room}
-                room={room}
-                position={
-                  moved[room.room] ?? plan.places[room.room] ?? gridPlace(index, rooms.length)
-                }
-                mode={mode}
-                planBox={() => planElement.current?.getBoundingClientRect()}
-                onMove={(position) => setMoved((before) => ({ ...before, [room.room]: position }))}
-                onDrop={(position) => void savePosition(room.room, position)}
-              />
-            ),
-        )}
+      <div class="plan-frame">
+        <div
+          class={`plan ${mode}`}
+          ref={planElement}
+          style={{ "--ratio": shownRatio, "--columns": Math.sqrt(rooms.length * shownRatio) }}
+        >
+          {pictureUrl !== undefined && (
+            <img
+              src={pictureUrl}
+              crossOrigin="anonymous"
+              alt={t("floorPlan")}
+              onLoad={({ currentTarget: { naturalWidth, naturalHeight } }) =>
+                setRatio(naturalHeight > 0 ? naturalWidth / naturalHeight : DEFAULT_RATIO)
+              }
+            />
+          )}
+          {rooms.map(
+            (room, index) =>
+              shown.has(room.room) && (
+                <Pin
+                  key={room.room}
+                  room={room}
+                  range={ranges?.[index]}
+                  position={
+                    moved[room.room] ?? plan.places[room.room] ?? gridPlace(index, rooms.length)
+                  }
+                  mode={mode}
+                  planBox={() => planElement.current?.getBoundingClientRect()}
+                  onMove={(position) =>
+                    setMoved((before) => ({ ...before, [room.room]: position }))
+                  }
+                  onDrop={(position) => void savePosition(room.room, position)}
+                />
+              ),
+          )}
+        </div>
       </div>
       {shownPicture === undefined && (
         <p class="muted no-picture">
@@ -232,6 +258,8 @@ function spreadLabels(plan: HTMLElement, mode: PlanMode): void {
 
 interface PinProps {
   readonly room: RoomDocument;
+  /** The room's comfortable temperatures. */
+  readonly range: ValueRange | undefined;
   readonly position: PlanPlace;
   readonly mode: PlanMode;
   planBox(): DOMRect | undefined;
@@ -267,7 +295,7 @@ function classifyTrouble(room: RoomDocument, problems: ProblemList) {
 }
 
 /** A room on the plan. It is a link, or in edit mode a button that can be moved. */
-function Pin({ room, position, mode, planBox, onMove, onDrop }: PinProps) {
+function Pin({ room, range, position, mode, planBox, onMove, onDrop }: PinProps) {
   const { t, format } = useLocale();
   const { temperature } = room.readings;
   const trouble = classifyTrouble(room, useProblems().inRoom(room.room));
@@ -281,23 +309,30 @@ function Pin({ room, position, mode, planBox, onMove, onDrop }: PinProps) {
     report(clamp({ x, y }));
   };
 
+  // A stale temperature has no colour, so that it doesn't look current.
+  const degC = temperature?.stale ? undefined : temperature?.value;
+  const isShaded = range !== undefined && typeof degC === "number";
+  const side = isShaded ? sideOf(degC, range) : "within";
+  const shade = isShaded ? findShade("temperature", degC, range) : "var(--surface)";
+
   const critical = trouble === "critical" ? " critical" : "";
-  const className = `surface pin ${trouble === undefined ? stateClass(room) : "trouble"}${critical}`;
+  const className = `surface pin ${side}${trouble ? " trouble" : ""}${critical}`;
   const text = (
     <>
       <span class="name">{roomName(room.room)}</span>
       {temperature !== undefined && (
         <span class={`value${temperature.stale ? " stale" : ""}`}>
+          {side !== "within" && <Icon name={ARROWS[side]} />}
           {format.value("temperature", temperature.value)}°
         </span>
       )}
       {temperature?.stale && <span class="name">{t("stale")}</span>}
       {room.window_open && <span class="name">{t("thermostatBadges.window")}</span>}
-      {trouble !== "silent" && <span class="name">{presenceText(room, t)}</span>}
-      {trouble && <span class="name reason">{t(`roomLooks.${trouble}`)}</span>}
+      {trouble !== "silent" && <PresenceTag room={room} />}
+      {trouble && <span class="reason">{t(`roomLooks.${trouble}`)}</span>}
     </>
   );
-  const style = { left: `${position.x * 100}%`, top: `${position.y * 100}%` };
+  const style = { left: `${position.x * 100}%`, top: `${position.y * 100}%`, "--shade": shade };
 
   if (mode === "view") {
     return (
