@@ -23,9 +23,9 @@ test("all views show an open window, a stale sensor and a paused thermostat", {
   pi.measureAll({ temperature: 19 }, { sensor: "air.a", everyMs: 0, ageMs: 3 * MINUTE_MS });
   pi.measureAll({ humidity: 40 }, { sensor: "air.b", everyMs: 0, ageMs: 9 * MINUTE_MS });
   pi.measureAll({ light: 300 }, { sensor: "lamp" });
-  pi.measureAll({ custom_Tank_L: 80 }, { sensor: "tank" });
+  pi.measureAll({ pressure: 1_000 }, { sensor: "barometer" });
   await pi.office.run(1_000);
-  sampleTable.delete(pi.context, "tank");
+  sampleTable.delete(pi.context, "barometer");
   pi.measureAll(
     { temperature: 21, co2: 1_500, humidity: 40, sound: 45, contact: 0 },
     { room: "hall" },
@@ -44,7 +44,7 @@ test("all views show an open window, a stale sensor and a paused thermostat", {
 
   await page.goto(`http://127.0.0.1:${port}/#/room/lab`);
   await waitForText(page.locator(".room-values"), /No update for (\d)\smin.*No update for \1\smin/);
-  await page.getByRole("button", { name: "Tank No current reading" }).waitFor();
+  await page.getByRole("button", { name: "Pressure No current reading" }).waitFor();
 
   await page.goto(`http://127.0.0.1:${port}/wall`);
   await waitForText(card(page, "Hall"), /Window open/);
