@@ -275,7 +275,7 @@ test("the forms of other devices store what was typed, and show a conflict at it
   ];
   for (const choice of choices) {
     await add(...choice);
-    await page.getByText("Managed by").waitFor();
+    await page.locator(".facts dt", { hasText: /^Pi$/ }).waitFor();
   }
 
   await add("Shelly plug", tasmota);

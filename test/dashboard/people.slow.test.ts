@@ -36,6 +36,11 @@ test("a phone can be registered, keeps its name when its MAC address changes, an
   await offer.click();
   await page.getByText("No one has registered a phone yet").waitFor();
   await page.locator("#my-name:focus").waitFor();
+  // The field comes first, and the notice about privacy stands between it and the button.
+  assert.match(
+    await page.locator(".my-phone").innerText(),
+    /^Register my phone\s+Your name\s+Until you remove your phone, .*Learn more\s+Register\s/,
+  );
   await page.keyboard.type("Ana Sá");
   await button(page, "Register").click();
   await page

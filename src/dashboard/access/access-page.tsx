@@ -7,6 +7,7 @@ import type { LiveOffice } from "../connection/office.ts";
 import { useUser } from "../connection/user.ts";
 import { Allowed } from "../forms/allowed.tsx";
 import { SmallButton } from "../parts/controls.tsx";
+import { Loading } from "../parts/layout.tsx";
 import { useTexts } from "../texts/locale.ts";
 import { Administrators } from "./administrators.tsx";
 import { AuditLog } from "./audit-log.tsx";
@@ -25,7 +26,7 @@ export function AccessPage({ office, part, children }: RenderableProps<Props>) {
   const t = useTexts("access");
   const user = useUser();
   useScrollTo(part);
-  if (user === undefined) return null;
+  if (user === undefined) return <Loading />;
 
   const { kind, name, id } = user.you;
   return (

@@ -107,9 +107,9 @@ function AddAdministrator({ close }: Pick<DialogProps, "close">) {
 
   return (
     <FormDialog title={t("addAdministrator")} submit={submit} onSuccess={report} close={close}>
-      <p class="muted">{t("passOn")}</p>
       <NameField />
       <NewPassword />
+      <p class="muted">{t("passOn")}</p>
     </FormDialog>
   );
 }
@@ -125,8 +125,8 @@ function RenameAdministrator({ person: { id, name }, close }: DialogProps) {
 
   return (
     <FormDialog title={t("renameTitle", { name })} submit={submit} close={close}>
-      <p class="muted">{t("renameHelp")}</p>
       <NameField name={name} />
+      <p class="muted">{t("renameHelp")}</p>
     </FormDialog>
   );
 }
@@ -150,9 +150,9 @@ function SetPassword({ person: { id, name }, close }: DialogProps) {
       onSuccess={review}
       close={close}
     >
-      <p class="muted">{t("setPasswordHelp", { name })}</p>
       <input name="username" autocomplete="username" value={name} hidden />
       <NewPassword />
+      <p class="muted">{t("setPasswordHelp", { name })}</p>
     </FormDialog>
   );
 }

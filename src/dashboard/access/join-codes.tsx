@@ -56,7 +56,6 @@ export function AddPi({ office }: { readonly office: LiveOffice }) {
   if (code === "") {
     return (
       <Form button={t("createCode")} submit={create}>
-        <p class="muted">{t("addPiHelp")}</p>
         <Choice
           label={t("uses")}
           name="uses"
@@ -67,6 +66,7 @@ export function AddPi({ office }: { readonly office: LiveOffice }) {
           name="days"
           options={DAYS.map((days) => [`${days}`, t("inDays", { count: days })])}
         />
+        <p class="muted">{t("addPiHelp")}</p>
       </Form>
     );
   }

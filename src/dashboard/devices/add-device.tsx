@@ -139,7 +139,8 @@ function Connect({ office, way, room }: ConnectProps) {
     return (
       <Allowed to="administer">
         <div class="panel">
-          <p class="muted">{t(`ways.${way}.help`)}</p>
+          {/* The previous step has described the way. Only the warning about voltage is repeated. */}
+          {way === "relay" && <p class="muted">{t("ways.relay.help")}</p>}
           <DeviceForm office={office} settings={initialSettings(way)} room={room} />
         </div>
       </Allowed>

@@ -241,7 +241,6 @@ export function DeviceForm({ office, id, settings, room }: Props) {
     >
       <Form button={formTexts.t("save")} success={formTexts.t("saved")} submit={submit}>
         {id === undefined && needsBroker(platform.name) && <BrokerNote />}
-        {hasFixedKinds && measurements.length > 0 && <p class="note">{tAddDevice("fixedKinds")}</p>}
         <div class="office-settings">
           {names.filter(isAlwaysVisible).map(renderField)}
           {mqttFields.required.includes("topic") && Boolean(values.topic) && (
@@ -252,6 +251,7 @@ export function DeviceForm({ office, id, settings, room }: Props) {
             {names.filter((name) => !isAlwaysVisible(name)).map(renderField)}
           </details>
         </div>
+        {hasFixedKinds && measurements.length > 0 && <p class="note">{tAddDevice("fixedKinds")}</p>}
         {mayKeepHeating(platform.fail_safe, values) && <HeatingWarning />}
       </Form>
       {conflictDialog}

@@ -3,6 +3,7 @@
 
 import { optionalText } from "#base/language/optional-text";
 import { isOfType } from "#base/problems/fault";
+import { signalQuality } from "#office/devices/shared/signal";
 import { piHref, roomHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { ReadFailure } from "../connection/read-status.tsx";
@@ -18,7 +19,7 @@ import { roomName } from "../texts/format.ts";
 import { useTexts } from "../texts/locale.ts";
 import { BrokerNote, needsBroker } from "./broker-note.tsx";
 import { ConfirmThermometer } from "./counting.tsx";
-import { batteryLevel, DeviceState, DeviceWiring, piName, signalText } from "./device-list.tsx";
+import { batteryLevel, DeviceState, DeviceWiring, piName } from "./device-list.tsx";
 import { channelTitle, DeviceActions, DeviceMenu } from "./device-settings.tsx";
 import { Exclusions } from "./exclusions.tsx";
 import { HeatingWarning } from "./heating-warning.tsx";
@@ -77,7 +78,7 @@ export function DevicePage({ office, id }: { office: LiveOffice; id: string }) {
         {roomName(device.room)}
       </a>,
     ],
-    [t("servedBy"), !device.heard_by && piLink],
+    [t("columns.pi"), !device.heard_by && piLink],
     [t("heardBy"), heardByNames],
     [t("columns.type"), optionalText(t, "platforms", device.platform) ?? device.platform],
     [
@@ -87,7 +88,8 @@ export function DevicePage({ office, id }: { office: LiveOffice; id: string }) {
     [t("columns.battery"), batteryLevel(device)],
     [
       t("columns.signal"),
-      device.signal && `${signalText(device.signal, t)} (${device.signal} dBm)`,
+      device.signal &&
+        `${t(`signalLevels.${signalQuality(device.signal)}`)} (${device.signal} dBm)`,
     ],
   ] as const;
 
@@ -107,9 +109,6 @@ export function DevicePage({ office, id }: { office: LiveOffice; id: string }) {
       {device.warning && !device.may_keep_heating && <p class="note poor">{device.warning}</p>}
       <SubjectPage facts={facts}>
         {isUnconfirmed && isAdministrator && <ConfirmThermometer device={device} />}
-        {deviceReadings.length === 0 && !actuator && (
-          <EmptyState icon="compare" title={tCommon("noReadings")} />
-        )}
         {needsBroker(device.platform) && (
           <BrokerNote>
             {device.state === "waiting" && <p class="note">{t("awaitingMessage")}</p>}

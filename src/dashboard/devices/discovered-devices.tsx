@@ -20,6 +20,7 @@ import type {
   DiscoveredDeviceDocument,
   PlatformDocument,
 } from "#office/devices/schemas";
+import { signalQuality } from "#office/devices/shared/signal";
 import { deviceHref } from "../browser/route.ts";
 import { useInterval } from "../browser/timers.ts";
 import type { LiveOffice } from "../connection/office.ts";
@@ -27,13 +28,14 @@ import { ReadFailure, ReadStatus } from "../connection/read-status.tsx";
 import { apiFetch, resultOf, send } from "../connection/requests.ts";
 import { useRead } from "../connection/use-read.ts";
 import { may, useUser } from "../connection/user.ts";
+import { HowToGetPermission } from "../forms/allowed.tsx";
 import { Choice, type Fields, Form, InputField } from "../forms/forms.tsx";
 import { Folded, SmallButton } from "../parts/controls.tsx";
 import { helpHref } from "../parts/help-pages.ts";
 import { ProblemNotes } from "../problems/notes.tsx";
 import { useProblems } from "../problems/reader-problems.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
-import { piName, signalText, valuesText } from "./device-list.tsx";
+import { piName, valuesText } from "./device-list.tsx";
 import { HeatingWarning } from "./heating-warning.tsx";
 import { RoomChoice, roomOfName } from "./room-choice.tsx";
 import { type AllSettings, REFRESH_MS, SETTINGS_PATH } from "./use-devices.ts";
@@ -51,9 +53,14 @@ interface Props {
 
 type ListProps = Props & { readonly whenNone?: string };
 
-/** Shows the list. If it is empty, it shows the text `whenNone`, or nothing without that text. */
+/**
+ * Shows the list. If it is empty, it shows the text `whenNone`. Without that text, the list is
+ * optional: it is left out while it is empty, and visitors aren't asked to sign in for it.
+ */
 export function DiscoveredDevices(props: ListProps) {
-  return may(useUser(), "administer") ? <ScannedDevices {...props} /> : null;
+  if (may(useUser(), "administer")) return <ScannedDevices {...props} />;
+
+  return props.whenNone === undefined ? null : <HowToGetPermission to="administer" />;
 }
 
 /** Keeps the Pis scanning for as long as the component is shown. */
@@ -77,7 +84,7 @@ function ScannedDevices({ office, room, whenNone }: ListProps) {
   // A device has no suggested settings if the Pi can't use it.
   const unusable = found.filter(({ settings }) => settings === null);
   const noValuesText = (device: DiscoveredDeviceDocument) =>
-    device.needs_password ? t("locked") : (climateNoun(device.settings, t) ?? t("noValues"));
+    device.needs_password ? t("locked") : climateNoun(device.settings, t);
   const brokerProblems = useProblems().all.filter((problem) =>
     isOfType(problem, "broker-unreachable"),
   );
@@ -111,7 +118,10 @@ function ScannedDevices({ office, room, whenNone }: ListProps) {
               {isGone ? t("gone") : valuesText(device.values, locale) || noValuesText(device)}
             </span>
             <span class="muted">
-              {[piName(device.node, office), signalText(device.signal, t)]
+              {[
+                piName(device.node, office),
+                device.signal && t(`signals.${signalQuality(device.signal)}`),
+              ]
                 .filter(Boolean)
                 .join(" · ")}
             </span>
@@ -275,7 +285,7 @@ function KindChoice({ settings }: Pick<AddFormProps, "settings">) {
         choose={setChosen}
         required
       />
-      <ReadFailure read={read} what="platforms" />
+      <ReadStatus read={read} what="platforms" />
       {mayKeepHeating(failSafe, { ...settings, kind: chosen }) && <HeatingWarning />}
     </>
   );

@@ -24,15 +24,16 @@ export function PinChoice({ device, path, value, around, change }: Props) {
   const t = useTexts("add-device");
   const { title } = useForm().texts.field(path, "");
   const read = useRead<PinDocument[]>(`/v1/nodes/${around.node}/pins`, { everyMs: REFRESH_MS });
-  const pins = read.data ?? [];
   const [isOpen] = useState(value === undefined);
+  const status = <ReadStatus read={read} what="pins" />;
+  if (read.data === undefined) return status;
 
   // A relay switches on during boot if its pin starts at the level that means on.
   const onLevel = isYes(around.inverted) ? "low" : "high";
   const mustBeOff = around.platform === "relay" && around.safe !== "on";
 
   // `taken` explains why a pin can't be chosen, and `warning` why it is a poor choice.
-  const annotatedPins = pins.map((pin) => {
+  const annotatedPins = read.data.map((pin) => {
     const usedBy = pin.used_by?.id === device ? undefined : pin.used_by?.name;
     const bus = pin.bus === null ? undefined : t("neededFor", { bus: pin.bus });
     const warning = mustBeOff && pin.at_start === onLevel ? t("onAtStart") : bus;
@@ -44,7 +45,7 @@ export function PinChoice({ device, path, value, around, change }: Props) {
 
   return (
     <div class="pin-choice">
-      <ReadStatus read={read} what="pins" />
+      {status}
       <details open={isOpen}>
         <summary id={`setting-${path}`}>
           <b>{title}</b>:{" "}

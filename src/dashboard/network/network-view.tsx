@@ -12,7 +12,7 @@ import { askToSignIn } from "../connection/credential.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { may, useHidesPeople, useUser } from "../connection/user.ts";
 import { SmallButton } from "../parts/controls.tsx";
-import { EmptyState, PageTitle } from "../parts/layout.tsx";
+import { EmptyState, Loading, PageTitle } from "../parts/layout.tsx";
 import { findHosts, sortedHosts } from "../people/hosts.ts";
 import { NameRequests } from "../people/name-requests.tsx";
 import type { Column } from "../table/columns.ts";
@@ -34,13 +34,13 @@ const FILTERS: Readonly<Record<HostFilter, (host: HostDocument) => boolean>> = {
 export function NetworkView({ office }: { readonly office: LiveOffice }) {
   const tCommon = useTexts("common");
   const t = useTexts("network");
-  const isAdministrator = may(useUser(), "administer");
+  const user = useUser();
+  const isAdministrator = may(user, "administer");
   const isHidden = useHidesPeople();
   const isSearching = useQuery().has("q");
   const [opened, setOpened] = useState<{ readonly mac: string; readonly action: HostAction }>();
   const hosts = useMemo(() => sortedHosts(office.network.values()), [office.network]);
   const subnets = [...office.subnets.values()];
-  const countText = subnets.some(awaitsScan) ? "hostCountSoFar" : "hostCount";
   const openedHost = opened && office.network.get(opened.mac);
 
   const menu: Column<HostDocument> = {
@@ -62,7 +62,7 @@ export function NetworkView({ office }: { readonly office: LiveOffice }) {
       <PageTitle
         id="network-title"
         title={tCommon("tabs.network")}
-        summary={hosts.length > 0 && t(countText, { count: hosts.length })}
+        summary={subnets.some(awaitsScan) && t("hostCountSoFar", { count: hosts.length })}
       />
       {isAdministrator && <NameRequests office={office} />}
       <div class="network-sources">
@@ -80,12 +80,17 @@ export function NetworkView({ office }: { readonly office: LiveOffice }) {
         searchLabel={t("searchHelp")}
         filters={[{ key: "show", title: t("show"), options, showsCounts: true }]}
         empty={
-          <EmptyState icon="network" title={t(isHidden ? "hidden" : "noHosts")}>
-            {t(isHidden ? "whyHidden" : "whyNoHosts")}
-          </EmptyState>
+          // Until the user's rights have loaded, an empty list may also be a hidden one.
+          user ? (
+            <EmptyState icon="network" title={t(isHidden ? "hidden" : "noHosts")}>
+              {isHidden && t("whyHidden")}
+            </EmptyState>
+          ) : (
+            <Loading />
+          )
         }
       />
-      {!isAdministrator && (
+      {user && !isAdministrator && (
         <p class="note">
           {t("whatAdministratorsDo")}{" "}
           <SmallButton onClick={askToSignIn}>{tCommon("signIn")}</SmallButton>

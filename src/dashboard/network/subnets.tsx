@@ -40,8 +40,6 @@ export function Subnets({ subnets }: { subnets: readonly SubnetDocument[] }) {
           </li>
         ))}
       </ul>
-      <p class="note">{t("whoIsVisitor")}</p>
-      <p class="note">{t("otherSubnets")}</p>
     </details>
   );
 }

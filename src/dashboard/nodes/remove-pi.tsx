@@ -40,9 +40,6 @@ export function RemovePi({ office, pi, removed, close }: Props) {
   return (
     <Dialog title={title} close={close}>
       <div class="fields">
-        <p class="note">
-          {t("replaceHelp")} <a href={ADD_PI_HREF}>{t("addPi")}</a>
-        </p>
         <Choice
           label={t("successor")}
           disabled={!isOffline}
@@ -53,6 +50,9 @@ export function RemovePi({ office, pi, removed, close }: Props) {
           ]}
           choose={setSuccessor}
         />
+        <p class="note">
+          {t("replaceHelp")} <a href={ADD_PI_HREF}>{t("addPi")}</a>
+        </p>
       </div>
       <RemovalForm
         pi={pi}

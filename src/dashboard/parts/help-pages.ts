@@ -31,6 +31,7 @@ export const HELP_PAGES = {
   // Sections within a view
   chips: "wiring.html#look-up-a-chip",
   encryption: "security.html#set-up-https",
+  privacy: "security.html#what-is-stored-about-people",
   updates: "operations.html#update-watercooler",
 } as const;
 

@@ -10,6 +10,7 @@ import { useHidesPeople } from "../connection/user.ts";
 import { Allowed } from "../forms/allowed.tsx";
 import { NAME_LENGTH_MAX } from "../forms/name-length.ts";
 import { focusOnOpen, SecondaryButton, submitting } from "../parts/controls.tsx";
+import { helpHref } from "../parts/help-pages.ts";
 import { Icon } from "../parts/icon.tsx";
 import { useTexts } from "../texts/locale.ts";
 import { ownDevice } from "./own-device.ts";
@@ -40,7 +41,6 @@ interface Props {
 export function MyPhone({ office, isWanted, close }: Props & { close(): void }) {
   const tCommon = useTexts("common");
   const t = useTexts("people");
-  const isHidden = useHidesPeople();
   const lookup = useShared(ownDevice);
   const [message, setMessage] = useState("");
   const device = lookup?.ok ? lookup.document : undefined;
@@ -80,8 +80,6 @@ export function MyPhone({ office, isWanted, close }: Props & { close(): void }) 
       <p class="message state" role="status">
         {message}
       </p>
-      {!isRegistered && <p class="muted">{t(isHidden ? "whyRegisterHidden" : "whyRegister")}</p>}
-      <p class="muted">{t("onlyCarried")}</p>
       {lookup === undefined && <p class="muted">{t("findingDevice")}</p>}
       {lookup?.ok === false && (
         <>
@@ -91,16 +89,16 @@ export function MyPhone({ office, isWanted, close }: Props & { close(): void }) 
           </button>
         </>
       )}
+      {device !== undefined && device.person === undefined && (
+        <Allowed to="use">
+          <NewDevice device={device} office={office} isWanted={isWanted} report={report} />
+        </Allowed>
+      )}
       {device !== undefined && (
         <p>
           {t("thisDevice")} <code>{device.mac}</code>
           {device.person !== undefined && ` · ${t("registeredTo", { name: device.person })}`}
         </p>
-      )}
-      {device !== undefined && device.person === undefined && (
-        <Allowed to="use">
-          <NewDevice device={device} office={office} isWanted={isWanted} report={report} />
-        </Allowed>
       )}
       {device?.person !== undefined && (
         <RegisteredDevice device={device} person={device.person} report={report} />
@@ -120,6 +118,7 @@ interface DeviceProps {
  * to enter the code from one of that person's devices, or ask an administrator.
  */
 function NewDevice({ device, office, isWanted, report }: Props & DeviceProps) {
+  const tCommon = useTexts("common");
   const t = useTexts("people");
   const [typedName, setName] = useState("");
   const [typedCode, setCode] = useState("");
@@ -197,6 +196,13 @@ function NewDevice({ device, office, isWanted, report }: Props & DeviceProps) {
             />
           </>
         )}
+        {/* People consent by registering, so they have to read this before the button. */}
+        <p class="note">
+          {t(isHidden ? "whyRegisterHidden" : "whyRegister")} {t("onlyCarried")}{" "}
+          <a href={helpHref("privacy")} target="_blank" rel="noreferrer">
+            {tCommon("help.learnMore")}
+          </a>
+        </p>
         <button type="submit">{t("register")}</button>
         {existingName !== undefined && existingName !== requestedName && (
           <SecondaryButton onClick={() => void askAdministrator()}>

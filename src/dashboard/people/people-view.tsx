@@ -8,7 +8,7 @@ import type { LiveOffice } from "../connection/office.ts";
 import { errorText } from "../connection/requests.ts";
 import { may, useHidesPeople, useUser } from "../connection/user.ts";
 import { SmallButton } from "../parts/controls.tsx";
-import { EmptyState, PageTitle } from "../parts/layout.tsx";
+import { EmptyState, Loading, PageTitle } from "../parts/layout.tsx";
 import type { Column } from "../table/columns.ts";
 import { DataTable } from "../table/data-table.tsx";
 import { useTexts } from "../texts/locale.ts";
@@ -128,9 +128,14 @@ function PeopleTable({ office, owner }: TableProps) {
         searchLabel={t("filterPeople")}
         filters={usePersonFilters(people)}
         empty={
-          <EmptyState icon="people" title={t("noPhones")}>
-            {t("howToAppear")}
-          </EmptyState>
+          // Until the user's rights have loaded, an empty list may also be a hidden one.
+          user ? (
+            <EmptyState icon="people" title={t("noPhones")}>
+              {t("howToAppear")}
+            </EmptyState>
+          ) : (
+            <Loading />
+          )
         }
       />
       {personToRename !== undefined && (

@@ -3,7 +3,7 @@
 import { diagnosisIn } from "#base/problems/diagnoses";
 import { withCodes } from "#base/problems/diagnosis";
 import type { IntegrationDocument } from "#integrations/schemas";
-import { ReadFailure } from "../connection/read-status.tsx";
+import { ReadStatus } from "../connection/read-status.tsx";
 import { useRead } from "../connection/use-read.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 
@@ -15,7 +15,7 @@ export function ConnectionStatus({ system }: { readonly system: string }) {
   const integrations = read.data ?? [];
   return (
     <div class="connection-status" aria-live="polite">
-      <ReadFailure read={read} what="integrations" />
+      <ReadStatus read={read} what="integrations" />
       {integrations
         .filter((integration) => integration.system === system)
         .map((integration) => (

@@ -108,7 +108,7 @@ test("the dashboard, alerts and report stay accurate through an eventful week", 
       hall,
       "#/room/studio",
       /Measured by .*door\S* \(/,
-      "window Not working No recent readings 10 %",
+      "window Not working 10 %",
       onPage(SILENT),
     );
 

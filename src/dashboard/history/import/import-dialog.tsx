@@ -53,7 +53,6 @@ export function ImportDialog({ rooms, close }: Props) {
   return (
     <Dialog title={t("title")} close={close}>
       <div class="history-import">
-        <p>{t("introduction")}</p>
         <fieldset disabled={isUploading}>
           <SecondaryButton onClick={() => picker.current?.click()}>
             {t("chooseFiles")}
@@ -69,6 +68,7 @@ export function ImportDialog({ rooms, close }: Props) {
           <Suggestions id={ROOM_LIST_ID} values={rooms} />
           {preview && <Preview preview={preview} chosen={chosen} change={setChosen} />}
         </fieldset>
+        {chosen.length === 0 && <p class="muted">{t("introduction")}</p>}
         <div role="status">
           {results.map((text) => (
             <p key={text}>{text}</p>
