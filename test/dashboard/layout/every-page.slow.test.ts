@@ -45,6 +45,16 @@ test("the layout checker finds a planted fault of each kind", { skip }, async (c
   }
 });
 
+/** The task comes before its explanation, so one short sentence may stand above a first field. */
+const INTRODUCTION_LENGTH_MAX = 80;
+
+async function findLongIntroductions(tab: Inspector): Promise<string[]> {
+  const texts = await tab.explore<string[]>("introductions");
+  return texts
+    .filter(({ length }) => length > INTRODUCTION_LENGTH_MAX)
+    .map((text) => `explanation above the first field: ${text}`);
+}
+
 const COMBINATIONS: readonly Combination[] = [
   { screen: "phone", theme: "dark", language: "pt", state: "bad" },
   { screen: "laptop", theme: "light", language: "en", state: "good" },
@@ -52,6 +62,7 @@ const COMBINATIONS: readonly Combination[] = [
 
 for (const combination of COMBINATIONS) {
   test(`no page has layout faults (${nameOf(combination)})`, { skip }, async (context) => {
-    assert.deepEqual(await faultsOfAllPages(context, browser, combination), []);
+    const checked = { ...combination, moreFaults: findLongIntroductions };
+    assert.deepEqual(await faultsOfAllPages(context, browser, checked), []);
   });
 }

@@ -62,6 +62,23 @@ globalThis.explore = {
     return [...new Set(texts.filter(Boolean))];
   },
 
+  /**
+   * The explanations above the first field of each dialog and form. Warnings don't count, and
+   * neither does a confirmation, which has no field except for checkboxes.
+   */
+  introductions: () =>
+    visible("dialog[open], .my-phone, .add-pi, .add-device .panel, main .fields").map((form) => {
+      const field = form.querySelector(
+        "select, textarea, input:not([type=checkbox], [type=hidden])",
+      );
+      const isAbove = (text) =>
+        field?.compareDocumentPosition(text) & Node.DOCUMENT_POSITION_PRECEDING;
+      return visible("p:not(.poor, [role=alert], [role=status])")
+        .filter((text) => form.contains(text) && isAbove(text))
+        .map((text) => text.textContent)
+        .join(" ");
+    }),
+
   press(name) {
     const button = buttons().find((one) => nameOf(one) === name);
     button?.click();
