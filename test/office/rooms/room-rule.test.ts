@@ -6,6 +6,7 @@ import fc from "fast-check";
 import { deviceTable, sampleTable } from "#office/devices/tables";
 import { roomRules } from "#office/rooms/combining-rules";
 import { doorFolds } from "#office/rooms/doors";
+import { combinedColumn } from "#office/rooms/room-rule";
 import { passagesTable } from "#office/rooms/tables";
 import { connect, meet, Site, sampleOf } from "../../support/office-site.ts";
 import { readingViews, roomViews } from "../../support/reading-views.ts";
@@ -108,4 +109,11 @@ test("a door counter keeps its totals on a new Pi, and removing it removes the r
 
   remove("door");
   assert.equal(count(), undefined);
+});
+
+test("two recorded targets that overlap are never averaged", () => {
+  const [earlier, later] = [Float64Array.of(21), Float64Array.of(22.5)];
+  for (const groups of [[[earlier, later]], [[earlier], [later]]]) {
+    assert.deepEqual([...combinedColumn("setpoint", groups)], [22.5]);
+  }
 });
