@@ -52,6 +52,21 @@ for (const [title, [rule, values, expected]] of Object.entries(SERIES)) {
   });
 }
 
+test("nobody is told to open a window while one is open", async (context) => {
+  const { pi, after } = await startLab(context);
+  const live = async (contact: number) => {
+    for (let minute = 0; minute < 6; minute++) {
+      pi.measureAll({ co2: 1_400, contact });
+      await after(1);
+    }
+    return after(0);
+  };
+
+  assert.deepEqual(await live(1), [READY_RULES.stuffy.say]);
+  assert.deepEqual(await live(0), []);
+  assert.deepEqual(await live(1), [READY_RULES.stuffy.say]);
+});
+
 test("a rule's time counts from the reading, or from a newer target", async (context) => {
   const relative = { kind: "temperature", above_target: 1, for: "2min", say: "Above the target." };
   const rules = { warm: { ...WARM, for: "2min" }, relative };

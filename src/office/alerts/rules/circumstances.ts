@@ -1,6 +1,7 @@
 // Collects what an alert rule needs to know about a room other than its readings, such as the
 // room's target, its occupancy and the time. `breach.ts` uses these facts to evaluate the rule.
 
+import { messageIn } from "#base/problems/rule-message";
 import type { FeatureContext } from "#feature/feature";
 import { isInTime, isWanted, needsTime, type RoomFacts, ruleTime } from "../../control/rules.ts";
 import { officeDevices } from "../../devices/devices.ts";
@@ -9,6 +10,7 @@ import { countsForRoom } from "../../devices/shared/counting.ts";
 import { deviceOfSensor } from "../../devices/shared/device-id.ts";
 import { mountingOf } from "../../rooms/build-views.ts";
 import { roomsFeature } from "../../rooms/feature.ts";
+import { READY_RULES } from "../../settings/shared/ready-rules.ts";
 import { needsCooling } from "../../thermostats/comfort.ts";
 import { thermostatsFeature } from "../../thermostats/feature.ts";
 import { type AlertingRule, type Breach, type Circumstances, watches } from "./breach.ts";
@@ -54,7 +56,8 @@ export function watchesSensor({ replica }: FeatureContext, rule: AlertingRule, s
 
 /**
  * Whether a rule's hours, its occupancy condition (`while`) and its cooling condition (`needs`) are
- * met in a room. Returns undefined if that depends on a time or occupancy that is unknown.
+ * met in a room. Returns undefined if that depends on a time or occupancy that is unknown. The
+ * suggestion "Open a window" also requires that no window is open yet.
  */
 function meetsConditions({ use }: FeatureContext, rule: AlertingRule, room: string) {
   const thermostats = use(thermostatsFeature);
@@ -63,7 +66,10 @@ function meetsConditions({ use }: FeatureContext, rule: AlertingRule, room: stri
   if (time && !isInTime(rule, time)) return false;
 
   // Computing a room's state takes time, so only do it if the rule needs it.
-  const view = (rule.while ?? rule.needs) && use(roomsFeature).get(room);
+  const suggestsAiring =
+    rule.severity === "info" && messageIn("en", rule.say) === READY_RULES.stuffy.say;
+  const view = (rule.while || rule.needs || suggestsAiring) && use(roomsFeature).get(room);
+  if (view && suggestsAiring && view.isWindowOpen) return false;
   if (view && rule.needs && !needsCooling(thermostats, view)) return false;
 
   // `isWanted` checks the `while` condition, and returns undefined if the occupancy is unknown.
