@@ -101,9 +101,13 @@ test("the setup link creates the first administrator", { skip }, async () => {
   await dialog().waitFor({ state: "detached" });
 });
 
-test("the first steps are ticked off as they are done, and then disappear", { skip }, async () => {
+test("each of the first steps disappears once it is done, unless it is open", {
+  skip,
+}, async () => {
   const steps = section("First steps");
   const done = (step: string) => steps.locator("summary", { hasText: `${step} ✓` }).waitFor();
+  const gone = (step: string) =>
+    steps.locator("summary", { hasText: step }).waitFor({ state: "hidden" });
   await steps.getByText("Add a sensor").waitFor();
   assert.equal(await steps.getByText("✓").count(), 0);
 
@@ -125,10 +129,10 @@ test("the first steps are ticked off as they are done, and then disappear", { sk
     await pi.change(await pi.devices({ sensors: [{ platform: "push", name: "box" }] }));
     assert.equal(await pi.push("box", 21.4), 202);
   }
-  await done("Add a sensor");
+  await gone("Add a sensor");
 
   await first?.send("PUT", "/v1/people/Nora/hosts/3c:22:fb:00:00:01");
-  await done("Register your phone");
+  await gone("Register your phone");
 
   await steps.getByText("Check your working hours").click();
   await steps.getByText("Set up notifications").click();

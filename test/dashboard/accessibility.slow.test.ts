@@ -28,7 +28,7 @@ test("the report can be sorted, prints in light colours, and says when it is emp
   await serveReports(page, [report, { ...report, office: { ...report.office, data: 0 } }]);
 
   await openView(page, "Report");
-  await page.getByText("Air quality was poor in Room 1 for 5 hours").waitFor();
+  await page.getByText("It was stuffy in Room 1 for 5 hours").waitFor();
   await waitForText(page.locator(".page-title"), /^Weekly report\s*9 Nov – 15 Nov 2026/);
 
   const rooms = async () => (await page.locator("tbody th").allInnerTexts()).join();
@@ -59,7 +59,7 @@ test("the report of a new office opens on this week", { skip }, async (context) 
   const asked = page.waitForRequest(/period=this-week/);
   await openView(page, "Report");
   await asked;
-  await page.getByText("Air quality was poor in Room 1 for 5 hours").waitFor();
+  await page.getByText("It was stuffy in Room 1 for 5 hours").waitFor();
 });
 
 test("the keyboard reaches all controls, and the first one skips to the content", {

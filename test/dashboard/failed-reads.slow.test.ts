@@ -34,6 +34,7 @@ const FAILURE = ".read-failure";
 /** Whether a read only adds an extra to a view, such as a sparkline, and may fail silently. */
 function isExtra(path: string, view: string): boolean {
   if (path === "/v1/discovered-devices") return view !== "devices";
+  if (path === "/v1/devices" && view === "office") return true;
   if (path === "/v1/history") return view === "office" || view === "wall";
 
   return path === "/v1/demo" || view === "sign";
@@ -114,6 +115,32 @@ test("every view recovers from a failed read, and reports a refused one", {
 
   assert.ok(allReads.size >= 20, `too few reads were found: ${[...allReads].join(" ")}`);
   assert.deepEqual(errors, []);
+});
+
+/** These texts say that there is nothing, which a view can't know before its reads are answered. */
+const NOTHING = /\bno (readings|past|data|devices)|there (are|is) no|connect a|press enter/i;
+
+test("no everyday view says that there is nothing while its reads are pending", {
+  skip,
+}, async (context) => {
+  const { port, pi } = await serveKitchen(context);
+  await pi.call("POST /v1/rooms", { name: "Attic" });
+  const page = await openAsAdministrator(context);
+  const isOfView = ({ pathname }: URL) =>
+    pathname.startsWith("/v1/") && !NOT_OF_A_VIEW.includes(pathname);
+  await page.route(isOfView, () => {});
+
+  for (const view of ["?view=plan", "room/kitchen", "room/attic", "compare", "problems"]) {
+    await page.goto("about:blank");
+    await page.goto(`http://127.0.0.1:${port}/#/${view}`);
+    await page.locator("main h1, main h2").first().waitFor();
+    await page.locator("main").getByText("Loading…").first().waitFor({ state: "attached" });
+    assert.doesNotMatch(await page.locator("main").innerText(), NOTHING, view);
+  }
+
+  await page.keyboard.press("/");
+  await page.getByRole("combobox").fill("zzzzz");
+  await waitForText(page.getByRole("dialog"), /Loading…/);
 });
 
 test("a list that keeps failing says why, and loads after Try again", { skip }, async (context) => {

@@ -11,9 +11,11 @@ import { alertsFeature } from "#office/alerts/feature";
 import { problemTitle } from "#office/alerts/shared/title";
 import { nodesFeature } from "#office/nodes/feature";
 import { problemAt } from "#office/nodes/problems";
+import { READY_RULES } from "#office/settings/shared/ready-rules";
 import { AS_ADMINISTRATOR } from "../support/api-harness.ts";
 import { node } from "../support/example-views.ts";
 import { asAlert, ruleAlert } from "../support/rule-alerts.ts";
+import { until } from "../support/until.ts";
 import {
   accessibilityIssues,
   card,
@@ -62,6 +64,11 @@ const SHOWN = `new Promise((resolve) => setTimeout(resolve)).then(() => [
 const STATUSES = `new Promise((resolve) => setTimeout(resolve)).then(() =>
   [...document.querySelectorAll(".alerts .alert-status")].map((status) =>
     [...status.children].map((part) => part.textContent.trim()).join(" | ")))`;
+
+/** A browser script that reads the title, the place and the advice of the first alert. */
+const ROW = `new Promise((resolve) => setTimeout(resolve)).then(() =>
+  [".alert-name", ".data-row > :nth-child(2)", ".alert-sentence"].map((part) =>
+    document.querySelector(".alerts " + part).textContent.trim()))`;
 
 /**
  * Opens a page into which the test can inject changes with `show`. Going through the Pi would be
@@ -141,11 +148,71 @@ test("each type of alert shows its start time and its silence", { skip }, async 
   }
 });
 
+test("no row of the Alerts page repeats its title, or leaves “What to do” empty", {
+  skip,
+}, async (context) => {
+  const { page, show } = await openReader(context, "administrator", "/#/problems");
+  const kitchen = {
+    subject: { kind: "room", id: "kitchen", name: "Kitchen" },
+    room: "kitchen",
+  } as const;
+  const ofRules = Object.entries(READY_RULES).flatMap(([rule, ready]) => {
+    if (!("say" in ready)) return [];
+
+    const kind = "kind" in ready ? ready.kind : "contact";
+    const figures = { rule, say: ready.say, kind, value: 1, sensor: "box", sensor_name: "Box" };
+    const severity = "severity" in ready ? ready.severity : "info";
+    return problemOf(fault("rule", figures), { ...kitchen, severity });
+  });
+  const types = Object.keys(PROBLEM_TYPES) as (keyof typeof PROBLEM_TYPES)[];
+  const others = types.filter((type) => type !== "rule").map(exampleOf);
+
+  for (const problem of [...others, ...ofRules]) {
+    const [title = "", place, advice = ""] = (await show(
+      { alerts: [asAlert(problem)] },
+      ROW,
+    )) as string[];
+    assert.ok(!advice.includes(title), advice);
+    assert.doesNotMatch(advice, /^Learn more|has gone offline/, title);
+    if (problem.type === "rule") {
+      assert.deepEqual([`${title}.`, place], [problem.figures.say, "Kitchen"]);
+      assert.match(advice, problem.severity === "info" ? /^“Box”/ : /^“Box”.*\. (Check|Shut off)/);
+    }
+    await show({ gone: { alerts: [problem.id] } });
+  }
+  assert.equal(await rows(page).count(), 0);
+});
+
+test("each count of alerts or rooms is the length of the list that it opens", {
+  skip,
+}, async (context) => {
+  const { port, listed, list, refresh } = await serveTroubledOffice(context);
+  const { page } = await openPage(browser, context, port, { extraHTTPHeaders: AS_ADMINISTRATOR });
+  const suggestion = ruleAlert("Water the plants.", "kitchen");
+  const counts = page.locator(".glance a").filter({ hasText: /^\d/ });
+
+  for (const alerts of [[...listed.map(asAlert), suggestion], [suggestion]]) {
+    list.mock.mockImplementation(() => alerts);
+    refresh("nodes");
+    const last = alerts.length > 1 ? `${alerts.length} alerts` : "2 rooms are stuffy";
+    await counts.getByText(last).waitFor();
+    const badges = await page.locator(".problem-badge").allTextContents();
+    assert.deepEqual([...new Set(badges)], alerts.length > 1 ? [String(alerts.length)] : []);
+
+    for (const text of await counts.allTextContents()) {
+      await counts.getByText(text).click();
+      const items = text.includes("alert") ? rows(page) : page.locator(".room-cards > li");
+      await until(text, async () => (await items.count()) === Number.parseInt(text, 10));
+      await page.goBack();
+    }
+  }
+});
+
 test("a rule's info alert is shown once, and its room looks fine", { skip }, async (context) => {
   const { page, show } = await openReader(context, "use", "/");
   const alerts = [ruleAlert("Water the plants.", "kitchen")];
 
-  assert.deepEqual(await show({ alerts }), [FINE, null]);
+  assert.deepEqual(await show({ alerts }), ["1 alert", null]);
   assert.equal(await page.locator(".card-alerts").innerText(), "Water the plants.");
   assert.equal(await page.locator(".room.trouble").count(), 0);
 });
@@ -184,7 +251,10 @@ test("one tap leads from any view to the list of alerts, which says what to do a
   const { page, problems } = await openPage(browser, context, port, {
     extraHTTPHeaders: AS_ADMINISTRATOR,
   });
-  await waitForText(page.locator(".glance"), /^library-pi is offline.*\d+ alerts in total/);
+  await waitForText(
+    page.locator(".glance"),
+    RegExp(`^library-pi is offline.*${listed.length} alerts`),
+  );
   await waitForText(card(page, "Kitchen"), /Thermometer has a/);
   await screenshot(page, "problems-first");
 

@@ -81,7 +81,7 @@ test("a critical alert leads, is silenced, and ends in the history", { skip }, a
   await waitForText(page.locator(".problem.is-critical"), /is overheating/);
 
   await page.goto(`${origin}/#/problems`);
-  const current = page.locator(".alerts .data-row", { hasText: OVERHEATING });
+  const current = page.locator(".alerts .data-row", { hasText: /The room is overheating.*Store/ });
   await waitForText(current, /measured 45.*Since.* 22:0\d/);
   await current.getByRole("button", { name: "Silence" }).click();
   await page.getByLabel("Silence for").selectOption("1d");

@@ -21,7 +21,10 @@ const SETTINGS_POLL_MS = 10_000;
 /** Keeping the default hours changes no setting, so the browser remembers that choice. */
 const DEFAULT_HOURS_STORAGE = "watercooler.default-hours";
 
-/** Ticks off each step as the office's data shows it is done, and hides once all are done. */
+/**
+ * Lists the steps that the office's data doesn't show as done, and hides once all are done. A
+ * finished step stays while it is open, because someone may still need its join code.
+ */
 export function FirstSteps({ office }: { readonly office: LiveOffice }) {
   const tCommon = useTexts("common");
   const t = useTexts("access");
@@ -94,6 +97,8 @@ export function FirstSteps({ office }: { readonly office: LiveOffice }) {
   useEffect(() => {
     if (areAllDone) hide();
   }, [areAllDone]);
+  // Until the settings have arrived, the steps that depend on them would look unfinished.
+  if (settings === undefined && read.failure === undefined) return null;
 
   return (
     <section class="panel first-steps" aria-labelledby="steps-title">
@@ -103,7 +108,7 @@ export function FirstSteps({ office }: { readonly office: LiveOffice }) {
       </div>
       <ReadFailure read={read} what="settings" />
       {steps.map(({ title, isDone, content }, index) => (
-        <details key={index}>
+        <details key={index} class={isDone ? "done" : undefined}>
           <summary>
             {title} {isDone && <b class="tone-good">✓ {tCommon("done")}</b>}
           </summary>

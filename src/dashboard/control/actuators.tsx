@@ -295,9 +295,7 @@ function RoomActuator({ actuator, all, explanation }: ActuatorProps) {
       </p>
       {may(useUser(), "switch", room) && (
         <div class="control-row actuator-actions">
-          <p class="muted">
-            <b>{t("override")}</b> {t("overrideHint")}
-          </p>
+          <b>{t("override")}</b>
           {reason.type === "tripped" && (
             <SmallButton onClick={() => void switchTo("auto")}>{t("resetTrip")}</SmallButton>
           )}

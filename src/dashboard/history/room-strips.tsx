@@ -159,9 +159,7 @@ export function RoomStrips({ history, period }: Props) {
                   </td>
                 ))}
                 {hasHoursOutside && (
-                  <td data-label={t("outside")}>
-                    <TimeOutside hours={hours} />
-                  </td>
+                  <td data-label={t("outside")}>{read.data && <TimeOutside hours={hours} />}</td>
                 )}
               </tr>
             );

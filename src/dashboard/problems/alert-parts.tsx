@@ -1,12 +1,19 @@
 // The parts that current and past alerts have in common.
 
+import { textsIn } from "#base/language/translate";
+import { isOfType } from "#base/problems/fault";
 import type { Severity } from "#base/problems/order";
 import type { Problem } from "#base/problems/problem";
 import { problemSentence, withoutFullStop } from "#base/problems/sentence";
+import { isBooleanKind, isKind } from "#base/readings/kind";
 import { Icon } from "../parts/icon.tsx";
 import { type Locale, useLocale } from "../texts/locale.ts";
 import { findChartHref, type TimedAlert } from "./chart-link.ts";
+import { isSerious } from "./room-look.ts";
 import { SEVERITY_LOOKS } from "./severity-looks.ts";
+
+/** The first sentence about these problems says no more than their title. */
+const RESTATED = ["pi-offline", "pi-stopped", "room-silent", "host-missing", "valve-off"];
 
 export function SeverityIcon({ severity }: { severity: Severity }) {
   return (
@@ -33,6 +40,32 @@ export function sentenceOf(problem: Problem, { settings, format }: Locale): stri
   // `detail` is a driver's error, which needs a capital letter and a full stop. Other sentences
   // aren't capitalised, because they may begin with a name such as "lab-pi".
   return `${sentence.charAt(0).toUpperCase()}${withoutFullStop(sentence.slice(1))}.`;
+}
+
+/** Describes a problem next to its title, and so leaves out what the title already says. */
+export function detailOf(problem: Problem, locale: Locale): string {
+  if (isOfType(problem, "rule")) return describeBreach(problem, locale);
+
+  const sentence = sentenceOf(problem, locale);
+  return RESTATED.includes(problem.type) ? sentence.replace(/^.*?\. /, "") : sentence;
+}
+
+/** Says which reading made a rule raise its alert, and what to do if the alert is serious. */
+function describeBreach(alert: Problem, { settings, format }: Locale): string {
+  const t = textsIn(settings.language, "problems");
+  const { sensor_name: sensor, value, stale } = alert.figures;
+  const kind = String(alert.figures.kind);
+  const sentences = [];
+  if (isKind(kind) && !isBooleanKind(kind)) {
+    const reading = format.quantity(kind, Number(value));
+    sentences.push(t(sensor ? "rule.sensorMeasured" : "rule.roomMeasured", { sensor, reading }));
+  } else if (isKind(kind) && sensor) {
+    sentences.push(t("rule.sensorState", { sensor, state: format.value(kind, Boolean(value)) }));
+  }
+
+  if (stale === 1) sentences.push(t("rule.stale"));
+  else if (isSerious(alert)) sentences.push(t(kind === "leak" ? "rule.stopLeak" : "rule.check"));
+  return sentences.join(" ");
 }
 
 /** Keeps each value or range, such as "19–25 °C", on one line with its unit. */

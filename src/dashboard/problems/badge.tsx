@@ -1,5 +1,5 @@
-// The badge in the navigation that counts the warnings and critical alerts. It has the colour of
-// the most severe alert.
+// The badge in the navigation that appears while there is a warning or a critical alert. It counts
+// everything that the Alerts page lists, and has the colour of the most severe alert.
 
 import { useLocale } from "../texts/locale.ts";
 import { titleOf, useProblems } from "./reader-problems.ts";
@@ -7,10 +7,10 @@ import { isSerious } from "./room-look.ts";
 
 export function ProblemBadge() {
   const locale = useLocale();
-  const alerts = useProblems().all.filter(isSerious);
+  const alerts = useProblems().all;
   // The list has the most severe alert first.
   const [worst] = alerts;
-  if (worst === undefined) return null;
+  if (worst === undefined || !isSerious(worst)) return null;
 
   return (
     <b

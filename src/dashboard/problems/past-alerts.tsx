@@ -12,7 +12,7 @@ import type { Column } from "../table/columns.ts";
 import { DataTable } from "../table/data-table.tsx";
 import { roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
-import { ChartLink, SeverityIcon, sentenceOf, withUnbrokenUnits } from "./alert-parts.tsx";
+import { ChartLink, detailOf, SeverityIcon, withUnbrokenUnits } from "./alert-parts.tsx";
 import { titleOf, useProblems } from "./reader-problems.ts";
 import { SilenceButton } from "./silences.tsx";
 
@@ -60,7 +60,6 @@ export function PastAlerts() {
   return (
     <section class="alert-section" aria-labelledby="past-alerts-title">
       <h3 id="past-alerts-title">{t("pastAlerts.title")}</h3>
-      <p class="note">{t("pastAlerts.help")}</p>
       {status}
       <DataTable
         label={t("pastAlerts.title")}
@@ -69,10 +68,10 @@ export function PastAlerts() {
         columns={columns}
         queryPrefix="past."
         searchText={(alert) =>
-          `${titleOf(alert, locale)} ${roomName(alert.room)} ${sentenceOf(alert, locale)}`
+          `${titleOf(alert, locale)} ${roomName(alert.room)} ${detailOf(alert, locale)}`
         }
         searchLabel={t("pastAlerts.filter")}
-        empty={<p>{t("pastAlerts.none")}</p>}
+        empty={<p class="note">{t("pastAlerts.none")}</p>}
       />
     </section>
   );
@@ -90,7 +89,7 @@ function Summary({ alert }: { readonly alert: ResolvedAlertDocument }) {
       <SeverityIcon severity={alert.severity} />
       <div>
         {titleOf(alert, locale)}
-        <p class="alert-sentence">{withUnbrokenUnits(sentenceOf(alert, locale))}</p>
+        <p class="alert-sentence">{withUnbrokenUnits(detailOf(alert, locale))}</p>
         <div class="control-row alert-status">
           <ChartLink alert={alert} />
           {isAdministrator && <SilenceButton alerts={[alert]} />}

@@ -6,9 +6,12 @@ import { lazy } from "../parts/lazy.tsx";
 import "./problems.css";
 import { useState } from "preact/hooks";
 import { optionalText } from "#base/language/optional-text";
+import { isOfType } from "#base/problems/fault";
 import { SEVERITIES } from "#base/problems/order";
 import type { Problem } from "#base/problems/problem";
 import { rulesOf } from "#base/problems/problem-types";
+import { messageIn } from "#base/problems/rule-message";
+import { withoutFullStop } from "#base/problems/sentence";
 import { shortenList } from "#base/text/shorten-list";
 import { useQuery } from "../browser/address.ts";
 import {
@@ -29,7 +32,7 @@ import { DataTable } from "../table/data-table.tsx";
 import { type CountedOption, FilterCounts } from "../table/filter-counts.tsx";
 import { roomName } from "../texts/format.ts";
 import { type Locale, useLocale } from "../texts/locale.ts";
-import { SeverityIcon, sentenceOf, withUnbrokenUnits } from "./alert-parts.tsx";
+import { detailOf, SeverityIcon, sentenceOf, withUnbrokenUnits } from "./alert-parts.tsx";
 import { AlertStatus } from "./alert-status.tsx";
 import { groupSimilar, type ProblemGroup, toSingleGroup } from "./groups.ts";
 import { LearnMore } from "./learn-more.tsx";
@@ -61,7 +64,7 @@ export function ProblemsView({ office }: { readonly office: LiveOffice }) {
       <div class="alert-name">
         <SeverityIcon severity={first.severity} />
         {group.alerts.length === 1 ? (
-          <a href={hrefOf(first)}>{titleOf(first, locale)}</a>
+          <a href={hrefOf(first)}>{nameAlert(first, locale)}</a>
         ) : (
           <button type="button" aria-expanded={isOpen} onClick={toggle}>
             {groupTitle(group, locale)} <Icon name="unfold" />
@@ -190,22 +193,22 @@ function GroupMembers({ alerts }: { alerts: ProblemList }) {
     <ul class="sub-alerts">
       {alerts.map((problem) => (
         <li key={problem.id}>
-          <Entry problem={problem} />
+          <Entry problem={problem} place={placeOf(problem)} />
         </li>
       ))}
     </ul>
   );
 }
 
-function Entry({ problem }: { problem: ProblemList[number] }) {
+function Entry({ problem, place }: { problem: ProblemList[number]; place?: string }) {
   const locale = useLocale();
   return (
     <div>
       <div class="alert-entry">
-        <a href={hrefOf(problem)}>{titleOf(problem, locale)}</a>
-        <span> {placeOf(problem)} </span>
+        <a href={hrefOf(problem)}>{nameAlert(problem, locale)}</a>
+        <span> {place} </span>
         <p class="alert-sentence">
-          {withUnbrokenUnits(sentenceOf(problem, locale))} <LearnMore type={problem.type} />
+          {withUnbrokenUnits(detailOf(problem, locale))} <LearnMore type={problem.type} />
         </p>
       </div>
       <AlertStatus alerts={[problem]} />
@@ -230,10 +233,16 @@ export function Sentences({ problems }: { problems: ProblemList }) {
   );
 }
 
+/** Returns an alert's title. A rule's title leaves out the room, which is shown next to it. */
+function nameAlert(problem: Problem, locale: Locale): string {
+  if (!isOfType(problem, "rule")) return titleOf(problem, locale);
+  return withoutFullStop(messageIn(locale.settings.language, String(problem.figures.say)));
+}
+
 /** Returns the title of a row, such as "12 devices have a low battery". */
 function groupTitle({ first, alerts: { length: count } }: ProblemGroup, locale: Locale): string {
-  const title = titleOf(first, locale);
-  if (count === 1) return title;
+  const title = nameAlert(first, locale);
+  if (count === 1 || isOfType(first, "rule")) return title;
 
   const several = optionalText(locale.t, "severalProblems", first.type, { count });
   return several ?? locale.t("alerts.andSimilar", { title, count: count - 1 });
@@ -243,12 +252,12 @@ function groupTitle({ first, alerts: { length: count } }: ProblemGroup, locale: 
  * Returns the advice for a row. If no text fits the whole group, the first serves as an example.
  */
 function describeRemedy({ first, alerts }: ProblemGroup, locale: Locale): string {
-  const sentence = sentenceOf(first, locale);
+  const sentence = detailOf(first, locale);
   if (alerts.length === 1) return sentence;
 
   const forAll = optionalText(locale.t, "alerts.remedyForAll", first.type);
   if (forAll !== undefined) return forAll;
-  if (alerts.every((problem) => sentenceOf(problem, locale) === sentence)) return sentence;
+  if (alerts.every((problem) => detailOf(problem, locale) === sentence)) return sentence;
   return locale.t("alerts.example", { name: first.subject.name, sentence });
 }
 
@@ -256,8 +265,10 @@ function describeRemedy({ first, alerts }: ProblemGroup, locale: Locale): string
  * Returns the name of a problem's room. If there is no room, or if the title already names it, this
  * returns the Pis that reported the problem, or "" if there are none.
  */
-function placeOf({ subject, room, reported_by_names: pis = [] }: Problem): string {
-  return room !== "" && subject.id !== room ? roomName(room) : shortenList(pis);
+function placeOf({ type, subject, room, reported_by_names: pis = [] }: Problem): string {
+  return room !== "" && (subject.id !== room || type === "rule")
+    ? roomName(room)
+    : shortenList(pis);
 }
 
 function placesOf({ alerts }: ProblemGroup): string {
@@ -266,7 +277,7 @@ function placesOf({ alerts }: ProblemGroup): string {
 }
 
 function searchText(problem: Problem, locale: Locale): string {
-  return `${titleOf(problem, locale)} ${placeOf(problem)} ${sentenceOf(problem, locale)}`;
+  return `${titleOf(problem, locale)} ${placeOf(problem)} ${detailOf(problem, locale)}`;
 }
 
 /** Returns the link to the page where someone can fix the problem, or learn more about it. */

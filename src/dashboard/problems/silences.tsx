@@ -50,7 +50,6 @@ export function SilenceButton({ alerts }: { readonly alerts: readonly Problem[] 
       {isOpen && (
         <Dialog title={count > 0 ? t("alerts.andSimilar", { title, count }) : title} close={close}>
           <Form button={t("silences.add")} submit={silence} cancel={close}>
-            <p class="muted">{t("silences.help")}</p>
             <Choice
               label={t("silences.duration")}
               name="for"
@@ -61,6 +60,7 @@ export function SilenceButton({ alerts }: { readonly alerts: readonly Problem[] 
               name="note"
               maxLength={NOTE_LENGTH_MAX}
             />
+            <p class="note">{t("silences.help")}</p>
           </Form>
         </Dialog>
       )}
@@ -117,7 +117,6 @@ export function Silences() {
     <section class="alert-section" aria-labelledby="silences-title">
       <h3 id="silences-title">{t("silences.title")}</h3>
       {failure}
-      <p class="note">{t("silences.help")}</p>
       <DataTable
         label={t("silences.title")}
         rows={silences}

@@ -23,7 +23,6 @@ const CRITICAL_TITLES_MAX = 3;
 /** A shorter headline is sized as if it had this many characters. */
 const LENGTH_MIN = 40;
 
-const ATTENTION_HREF = withQuery("#/", { show: "attention" });
 export const PEOPLE_IN_HREF = withQuery("#/people", { show: "in" });
 
 /** One part of the headline, such as "3 rooms free". */
@@ -43,11 +42,7 @@ interface Props {
 export function Glance({ office, problems, counts }: Props) {
   const locale = useLocale();
   const { t } = locale;
-
-  // Suggestions such as "Open a window" belong on the room's card. The headline already says that
-  // the room is stuffy.
-  const named = problems.filter((problem) => !isSuggestion(problem));
-  const parts = troubleParts(office, named, locale);
+  const parts = troubleParts(office, problems, locale);
 
   // An office without any readings gets neither "No alerts" nor the counts.
   if ([...office.rooms.values()].some(hasReadings)) {
@@ -68,7 +63,10 @@ export function Glance({ office, problems, counts }: Props) {
   );
 }
 
-/** Names as many problems as fit, the most urgent first. Adds a total if some are left out. */
+/**
+ * Names as many problems as fit, the most urgent first. If some are left out, it adds a link that
+ * counts everything on the list behind it.
+ */
 function troubleParts(office: LiveOffice, problems: ProblemList, locale: Locale): GlancePart[] {
   const { t } = locale;
   const rooms = [...office.rooms.values()].filter((room) => room.out_of_range.length > 0);
@@ -76,7 +74,12 @@ function troubleParts(office: LiveOffice, problems: ProblemList, locale: Locale)
     titlesOf(selected, locale).map((title) => troublePart(title, PROBLEMS_HREF));
   const critical = nameCriticalAlerts(problems, locale);
   const warnings = problems.filter(({ severity }) => severity === "warning");
-  const infos = nameAll(problems.filter((problem) => !isSerious(problem)));
+  // Suggestions such as "Open a window" belong on the room's card. The headline already says that
+  // the room is stuffy.
+  const infos = nameAll(
+    problems.filter((problem) => !isSerious(problem) && !isSuggestion(problem)),
+  );
+  const allAlerts = troublePart(t("problemCount", { count: problems.length }), PROBLEMS_HREF);
 
   // The order of urgency is: critical alerts, warnings from the office's rules, other warnings,
   // uncomfortable rooms, low batteries (`canWait`), and finally information.
@@ -89,6 +92,8 @@ function troubleParts(office: LiveOffice, problems: ProblemList, locale: Locale)
     ...infos.map((part): GlancePart => ({ ...part, tone: "info" })),
   ];
 
+  if (parts.length === 0 && problems.length > 0) return [{ ...allAlerts, tone: "info" }];
+
   const titles = parts.map(({ text }) => text);
   // Always name the first part and the first few critical alerts, and then as many as fit.
   const namedMin = Math.max(1, Math.min(critical.length, CRITICAL_TITLES_MAX));
@@ -99,11 +104,10 @@ function troubleParts(office: LiveOffice, problems: ProblemList, locale: Locale)
   const omitted = parts.slice(named.length);
   if (omitted.length === 0) return named;
 
-  // If any problem was left out, count all problems. If only uncomfortable rooms were, count those
-  // rooms.
+  const count = rooms.length;
   const total = omitted.some(({ tone, href }) => tone === "critical" || href === PROBLEMS_HREF)
-    ? troublePart(t("problemTotal", { count: problems.length }), PROBLEMS_HREF)
-    : troublePart(t("outOfRange.total", { count: rooms.length }), ATTENTION_HREF);
+    ? allAlerts
+    : troublePart(t("outOfRange.total", { count }), withQuery("#/", { show: "out-of-range" }));
   return [...named, total];
 }
 
@@ -124,7 +128,8 @@ function discomfortParts(rooms: readonly RoomDocument[], t: TFunction<"common">)
   return DISCOMFORTS.flatMap((discomfort) => {
     const affected = rooms.filter((room) => room.out_of_range.includes(discomfort));
     const count = affected.length;
-    if (count > 1) return troublePart(t(`outOfRange.${discomfort}`, { count }), ATTENTION_HREF);
+    const href = withQuery("#/", { show: discomfort });
+    if (count > 1) return troublePart(t(`outOfRange.${discomfort}`, { count }), href);
 
     return affected.map(({ room }) =>
       troublePart(t(`roomOutOfRange.${discomfort}`, { name: roomName(room) }), roomHref(room)),

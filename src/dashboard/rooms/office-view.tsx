@@ -3,6 +3,7 @@
 
 import type { ComponentChildren } from "preact";
 import { useEffect, useState } from "preact/hooks";
+import { DISCOMFORTS } from "#config/shared/comfort-range";
 import { hasReadings } from "#office/rooms/shared/document-readings";
 import { floorKey, hasSeveralFloors } from "#office/rooms/shared/floor-key";
 import { useQuery, useQueryChoice, withQuery } from "../browser/address.ts";
@@ -28,6 +29,7 @@ import { RoomCard } from "./room-card.tsx";
 import { isSortedByReading, roomColumns } from "./room-columns.tsx";
 import { isFree, needsAttention, type RoomRow, roomRows, searchText } from "./room-rows.ts";
 import { useLiveRooms } from "./shown-rooms.ts";
+import { UnlessWaiting } from "./unless-waiting.tsx";
 
 const FirstSteps = lazy(async () => (await import("../access/first-steps.tsx")).FirstSteps);
 const MeshCard = lazy(async () => (await import("../mesh/home-mesh.tsx")).MeshCard, null);
@@ -36,6 +38,8 @@ const PlanView = lazy(async () => (await import("./plan-view.tsx")).PlanView);
 const RoomPanel = lazy(async () => (await import("./room-panel.tsx")).RoomPanel);
 
 const VIEWS = ["cards", "list", "plan"] as const;
+/** Only a link in the headline, such as "2 rooms are stuffy", selects one of these filters. */
+const HEADLINE_FILTERS = [...DISCOMFORTS, "out-of-range"] as const;
 
 /** An office with more rooms starts with the list, because its cards would fill several screens. */
 const SMALL_OFFICE_ROOMS_MAX = 15;
@@ -68,7 +72,6 @@ export function OfficeView({ office }: { office: LiveOffice }) {
 
   return (
     <div class="office">
-      {hasFirstSteps && <FirstSteps office={office} />}
       <PageTitle
         title={t("rooms")}
         summary={
@@ -95,10 +98,13 @@ export function OfficeView({ office }: { office: LiveOffice }) {
       {mayAdd && isAdding && (
         <RoomPanel office={office} room={undefined} close={() => setAdding(false)} />
       )}
+      {hasFirstSteps && <FirstSteps office={office} />}
       {!isMeasuring && (
-        <EmptyState icon="thermometer" title={t("noSensors")}>
-          <a href="#/devices">{t("showConnected")}</a>
-        </EmptyState>
+        <UnlessWaiting>
+          <EmptyState icon="thermometer" title={t("noSensors")}>
+            <a href="#/devices">{t("showConnected")}</a>
+          </EmptyState>
+        </UnlessWaiting>
       )}
       {arePeopleFirst && <WhosIn office={office} />}
       <Rooms office={office} size={isLarge ? "large" : "small"}>
@@ -158,6 +164,12 @@ function Rooms({ office, size, children }: RoomsProps) {
       { value: "all", title: t("allRooms"), matches: () => true },
       { value: "free", title: t("roomList.free"), matches: isFree },
       { value: "attention", title: t("roomList.attention"), matches: needsAttention },
+      ...HEADLINE_FILTERS.filter((value) => value === query.get("show")).map((value) => ({
+        value,
+        title: t(`roomLooks.${value}`),
+        matches: ({ room }: RoomRow) =>
+          room.out_of_range.some((discomfort) => value === "out-of-range" || value === discomfort),
+      })),
     ],
   };
   const placeFilters = hasFloors ? [byFloor] : [];

@@ -54,7 +54,9 @@ export function roomColumns(
     {
       key: "name",
       title: t("room"),
-      cell: ({ room, problems }) => <NameCell room={room} problems={problems} />,
+      cell: ({ room, problems, thermostat }) => (
+        <NameCell room={room} problems={problems} thermostatState={thermostat?.state} />
+      ),
       sortValue: ({ room }) => roomName(room.room),
     },
     {
@@ -100,12 +102,15 @@ function rankIn(order: readonly string[], value = ""): number | undefined {
 
 type CellProps = Pick<RoomRow, "room" | "problems">;
 
-const NameCell = memo(function Name({ room, problems }: CellProps) {
+const NameCell = memo(function Name(props: CellProps & { thermostatState: string | undefined }) {
+  const { room, problems, thermostatState } = props;
   const { t } = useLocale();
+  // A thermostat that has stopped for the window says so in its own column.
+  const namesWindow = room.window_open && thermostatState !== "window";
   return (
     <div class="room-name" ref={useShownRoom<HTMLDivElement>(room.room)}>
       <a href={roomHref(room.room)}>{roomName(room.room)}</a>{" "}
-      {room.window_open && <span class="tag">{t("thermostatBadges.window")}</span>}{" "}
+      {namesWindow && <span class="tag">{t("thermostatBadges.window")}</span>}{" "}
       <RoomTrouble room={room} problems={problems} />
     </div>
   );

@@ -207,7 +207,9 @@ function SearchPanel({ office }: { office: LiveOffice }) {
         {results.length > 0 && found.length > results.length && (
           <p class="muted">{t("moreFound", { count: found.length - results.length })}</p>
         )}
-        {found.length === 0 && answer === "" && !isEmpty && <p class="muted">{t("enterAsks")}</p>}
+        {found.length === 0 && answer === "" && !isEmpty && (
+          <p class="muted">{t(read.data || read.failure ? "enterAsks" : "loading")}</p>
+        )}
         {/* Below the list, so that a late suggestion moves nothing. */}
         {!isEmpty && questions}
         {link && (

@@ -9,7 +9,7 @@ import type { RoomDocument } from "#office/rooms/schemas";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { nodeNowMs } from "../browser/node-clock.ts";
 import { useTimedText } from "../browser/timers.ts";
-import { ReadFailure } from "../connection/read-status.tsx";
+import { ReadFailure, ReadStatus } from "../connection/read-status.tsx";
 import { send, type WriteResult } from "../connection/requests.ts";
 import { useRead } from "../connection/use-read.ts";
 import { may, useUser } from "../connection/user.ts";
@@ -61,6 +61,9 @@ export function Week({ room, thermostat }: Props) {
   const dates = laterHolidays
     .slice(0, HOLIDAYS_MAX)
     .map(({ date }) => format.formats.date(Date.parse(date)));
+
+  // Until the settings have arrived, a holiday would look like a working day.
+  if (!read.data && !read.failure) return <ReadStatus read={read} what="holidays" />;
 
   return (
     <section class={`panel room-week ${mode}`} aria-labelledby="week-title">

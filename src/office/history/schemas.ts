@@ -98,7 +98,7 @@ export const historySpaceSchema = v.object({
   since: described(v.nullable(time), "The time of the oldest readings, or null if there are none."),
   minutes_since: described(
     v.nullable(time),
-    "Before this time, only hourly averages are available.",
+    "Of the readings that were recorded before this time, only hourly averages remain. This doesn't apply to imported readings.",
   ),
   complete: described(
     v.optional(v.boolean(), true),

@@ -19,6 +19,7 @@ test("empty rooms fit on the floor plan on a phone, and link to adding their fir
   const pi = await office.add("lab-pi", "lab");
   await office.run(20 * SECOND_MS);
   await pi.change(ROOMS.map((name) => roomChange({ room: roomKey(name) }, { name })));
+  await pi.call("POST /v1/devices", { platform: "push", name: "Shelf", room: "Library" });
   const { port } = await serve(context, { pi, staticDir });
 
   const browser = await launch();
@@ -35,6 +36,11 @@ test("empty rooms fit on the floor plan on a phone, and link to adding their fir
   assert.deepEqual(await tab.layoutFaults(ROOMS), []);
 
   await page.getByRole("radio", { name: "Cards" }).check();
+  const library = page.locator(".room", { hasText: "Library" });
+  await library.getByText("Waiting for Shelf").waitFor();
+  assert.equal(await library.getByText("Connect a device").count(), 0);
+  assert.equal(await page.getByText("Connect a sensor").count(), 0);
+
   const card = page.locator(".room", { hasText: "Meeting room" });
   await card.getByRole("link", { name: "Connect a device" }).click();
   await page.getByRole("link", { name: "Plug or relay" }).click();

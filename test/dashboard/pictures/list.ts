@@ -234,7 +234,7 @@ export const PICTURES: readonly Picture[] = [
     waitFor: ["main .page-title"],
     async prepare(page) {
       await unplug(page, "open-space-pi");
-      await page.getByText("open-space-pi has gone offline").waitFor();
+      await page.locator(".alerts").getByText("open-space-pi is offline").waitFor();
     },
   },
 ];

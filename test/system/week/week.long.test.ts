@@ -107,7 +107,7 @@ test("the dashboard, alerts and report stay accurate through an eventful week", 
     await nora.reads(
       hall,
       "#/room/studio",
-      /Measured by .*door\S* \(/,
+      /door\S* Working/,
       "window Not working 10 %",
       onPage(SILENT),
     );
