@@ -41,7 +41,6 @@ export function Standby({ room, thermostat: { standby_offset: saved } }: Props) 
       {isAdministrator && (
         <Folded title={t("standby.change")}>
           <Form button={tCommon("save")} success={t("saved")} submit={save}>
-            <p class="note">{t("standby.help")}</p>
             <label>
               {t("standby.offset")}
               <Select
@@ -50,6 +49,7 @@ export function Standby({ room, thermostat: { standby_offset: saved } }: Props) 
                 choose={(degC) => setDraft({ base: saved, degC })}
               />
             </label>
+            <p class="note">{t("standby.help")}</p>
           </Form>
         </Folded>
       )}
