@@ -47,12 +47,8 @@ test("the layout checker finds a planted fault of each kind", { skip }, async (c
 
 /** The task comes before its explanation, so one short sentence may stand above a first field. */
 const INTRODUCTION_LENGTH_MAX = 80;
-/** The forms for standby and for silencing an alert still begin with an explanation. */
-const UNCHECKED_VIEWS = ["room", "problems"];
 
 async function findLongIntroductions(tab: Inspector): Promise<string[]> {
-  if (UNCHECKED_VIEWS.includes(await tab.explore("viewName"))) return [];
-
   const texts = await tab.explore<string[]>("introductions");
   return texts
     .filter(({ length }) => length > INTRODUCTION_LENGTH_MAX)
