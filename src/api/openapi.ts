@@ -269,6 +269,10 @@ function successHeaders({ location, versionOf, returns }: Operation): object | u
 function listSpecificErrors(operation: Operation): Readonly<Record<number, string>> {
   const bodyKibMax = (operation.bodyBytesMax ?? BODY_BYTES_MAX) / 1024;
   return {
+    ...(operation.params !== undefined && {
+      404: "The item in the path doesn't exist.",
+      422: "The name in the path belongs to several items.",
+    }),
     ...(operation.method !== "GET" && {
       409:
         "This Pi can't save changes, because another Pi is using the same identity. This can " +

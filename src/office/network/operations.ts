@@ -43,6 +43,7 @@ export const networkOperations: readonly Operation<Network>[] = [
       ),
     }),
     returns: list(hostSchema),
+    answers: { 404: "`mac` is neither an address nor a host's name." },
     run: ({ query: { mac, ip, name }, caller }, network) => {
       checkSeesPeople(caller);
 

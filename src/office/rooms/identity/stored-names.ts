@@ -136,7 +136,8 @@ function storedKey(
  */
 function withSensorId(rule: Values, changes: readonly Change[], replica: Replica): Values {
   const { sensor } = rule;
-  if (typeof sensor !== "string") return rule;
+  // The rule's schema explains an empty field, so that the form can mark it.
+  if (typeof sensor !== "string" || sensor === "") return rule;
 
   if (changes.some(({ key }) => deviceTable.keyOf(key) === sensor)) return rule;
 
