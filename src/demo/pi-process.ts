@@ -100,19 +100,26 @@ export class PiProcess {
 
   /**
    * Sends a request as root, so that the demo keeps working if someone closes the office to
-   * visitors. Returns the parsed response, and throws if the Pi refuses the request.
+   * visitors, unless `caller` is set. Returns the parsed response, and throws if the Pi refuses.
    */
   async send<T = unknown>(
     method: "GET" | "PUT" | "PATCH" | "POST",
     path: string,
     body?: object,
-    options: { readonly signal?: AbortSignal } = {},
+    options: { readonly signal?: AbortSignal; readonly caller?: "visitor" } = {},
   ): Promise<T> {
     const headers = body && { "content-type": "application/json" };
 
     // Use a new connection for each request, because a reused one could close just as we send.
-    const socketPath = this.plan.socket;
-    const call = request({ ...options, socketPath, method, path, headers, agent: false });
+    const route = options.caller ? {} : { socketPath: this.plan.socket };
+    const call = request(this.plan.api, {
+      ...options,
+      ...route,
+      method,
+      path,
+      headers,
+      agent: false,
+    });
     // Ignore late errors here, because reading the response's body reports them.
     call.on("error", () => {});
     const [response] = await once(call.end(JSON.stringify(body)), "response");

@@ -125,7 +125,7 @@ test("an offline Pi keeps its place and loses its connections", { skip }, async 
   mockProblem(context, pi, "meeting-room-pi");
   kitchen?.kill("powerCut");
   await pi.office.run(20_000);
-  await page.getByRole("heading", { name: "The 4 online Pis are in sync" }).waitFor();
+  await page.getByRole("heading", { name: "1 of 5 Pis is offline" }).waitFor();
   await page.getByRole("link", { name: /^meeting-room-pi .* Needs attention/ }).waitFor();
   await page.getByRole("link", { name: "kitchen-pi Kitchen Offline", exact: true }).waitFor();
   assert.equal(await page.locator(".mesh-connections path").count(), 6);

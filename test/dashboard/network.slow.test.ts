@@ -66,7 +66,7 @@ test("a visitor finds one of 1,000 hosts on a phone, and sees it go offline", {
 
   const { page, problems } = await openPage(browser, context, port, { viewport: PHONE });
   const rows = page.locator(".data-row");
-  await page.getByRole("link", { name: "996 unnamed hosts" }).click();
+  await page.goto(`http://127.0.0.1:${port}/#/network?show=unknown`);
   await page.getByText("100 of 996").waitFor();
   await page.getByRole("radio", { name: "All 1000" }).check();
   await page.getByText("100 of 1000").waitFor();

@@ -313,14 +313,18 @@ test("a person can be renamed, and the change can be undone", { skip }, async (c
   assert.deepEqual(problems, []);
 });
 
-test("the People page counts unnamed hosts without showing their MAC addresses", {
+test("only administrators get a count of unnamed hosts, without their MAC addresses", {
   skip,
 }, async (context) => {
-  const { port, pi } = await servePeople(context, ["Ana", "Rui"]);
+  const { port, pi, openAsAdministrator } = await servePeople(context, ["Ana", "Rui"]);
   pi.measure(44, { kind: "humidity", sensor: "air" });
   for (const number of [1, 2, 3]) pi.see(macOf(number), `192.0.2.10${number}`);
 
-  const { page } = await openPage(browser, context, port);
+  const { page: visitor } = await openPage(browser, context, port);
+  await visitor.locator(".whos-in").getByText("Ana").waitFor();
+  assert.equal(await visitor.getByText("unnamed host").count(), 0);
+
+  const { page } = await openAsAdministrator(browser);
   await page.getByText("1 unnamed host").waitFor();
   await openView(page, "People");
   await tableRow(page, "Ana").waitFor();

@@ -148,7 +148,7 @@ test("each type of alert shows its start time and its silence", { skip }, async 
   }
 });
 
-test("no row of the Alerts page repeats its title, or leaves “What to do” empty", {
+test("no row of the Alerts page repeats its title, or leaves “Details” empty", {
   skip,
 }, async (context) => {
   const { page, show } = await openReader(context, "administrator", "/#/problems");
@@ -201,7 +201,7 @@ test("each count of alerts or rooms is the length of the list that it opens", {
 
     for (const text of await counts.allTextContents()) {
       await counts.getByText(text).click();
-      const items = text.includes("alert") ? rows(page) : page.locator(".room-cards > li");
+      const items = text.includes("alert") ? rows(page) : page.locator(".room-cards .room");
       await until(text, async () => (await items.count()) === Number.parseInt(text, 10));
       await page.goBack();
     }

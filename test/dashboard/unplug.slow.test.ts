@@ -145,6 +145,14 @@ test("the demo office keeps working while a visitor simulates failures", {
       .getByText(/(kitchen|lab)-pi is controlling the lab's heater\. .* is in the same group/)
       .waitFor();
     assert.equal(await page.locator(".mesh-partition").count(), 1);
+
+    const phone = await visit(browser, dashboard, PHONE);
+    await phone.getByRole("heading", { name: "3 of 5 Pis are offline" }).waitFor();
+    await phone.getByRole("link", { name: "Repair the network" }).click();
+    const box = await button(phone, "Repair the network").boundingBox();
+    assert.ok(box && box.y < PHONE.height / 2);
+    await phone.close();
+
     const halves = page.locator(".demo-halves li");
     await halves.nth(1).getByRole("button", { name: "20°" }).click();
     await waitForText(halves.nth(1), /20\.0/);
@@ -172,8 +180,8 @@ test("the demo office keeps working while a visitor simulates failures", {
       textPattern("demo", "events.target-won", { room: "Lab", target: /24\.0.*/ }),
     );
     for (const { name, api } of nodes.slice(1)) {
-      const { value } = await get<RoomTargetDocument>(`${api}/v1/targets/lab/temperature`);
-      assert.equal(value, 24, name);
+      const target = await get<RoomTargetDocument>(`${api}/v1/targets/lab/temperature`);
+      assert.deepEqual([target.value, target.visitor], [24, true], name);
     }
   });
 

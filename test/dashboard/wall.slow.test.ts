@@ -307,7 +307,10 @@ test("each floor has its own wall page and plan, and rooms show their bookings",
     .waitFor();
   const names = await page.locator(".wall h1, .wall-tile h2").allTextContents();
   assert.deepEqual(names, ["Floor 1", "Braga", "Evora", "Kitchen", "Lisbon", "Porto"]);
-  assert.equal(await page.locator(".glance").textContent(), "2 rooms are stuffy1 room free");
+  assert.equal(
+    await page.locator(".glance").textContent(),
+    "2 rooms are stuffy1 room free to book",
+  );
   assert.deepEqual(await page.evaluate(CUT_OFF), []);
 
   await page.goto(`http://127.0.0.1:${port}/wall`);

@@ -10,8 +10,3 @@ import { useRead } from "./use-read.ts";
 export function useDemoDocument(everyMs?: number): DemoDocument | undefined {
   return useRead<DemoDocument | undefined>("/v1/demo", { everyMs: (demo) => demo && everyMs }).data;
 }
-
-/** Whether the office is the demo. Returns false until the Pi has responded. */
-export function useIsDemo(): boolean {
-  return Boolean(useDemoDocument());
-}

@@ -5,6 +5,7 @@ import "./breakable-mesh.css";
 import type { DemoDocument } from "#demo/schemas";
 import type { NodeDocument } from "#office/nodes/schemas";
 import { deviceHref, PROBLEMS_HREF } from "../browser/route.ts";
+import { useIsPhone } from "../browser/screen-size.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import type { PiConnection } from "../mesh/mesh-layout.ts";
 import { MeshPicture, type PartitionedMesh } from "../mesh/mesh-picture.tsx";
@@ -16,6 +17,7 @@ import { type DemoControls, useDemo } from "./use-demo.ts";
 /** Shows the picture of the mesh. The controls only appear in a demo with several Pis. */
 export function BreakableMesh({ office }: { office: LiveOffice }) {
   const controls = useDemo();
+  const isPhone = useIsPhone();
   const demo = controls !== undefined && controls.state.nodes.length > 1 ? controls : undefined;
   const actionOf = demo && ((pi: NodeDocument) => <PowerButton pi={pi} demo={demo} />);
   const partitioned = usePartitionedMesh(demo?.state);
@@ -23,6 +25,7 @@ export function BreakableMesh({ office }: { office: LiveOffice }) {
     demo?.state.connections.filter((connection) => connection.new).map(endsOf) ?? [];
   return (
     <div class={demo && "demo-mesh"}>
+      {demo && isPhone && <NetworkButton demo={demo} />}
       <MeshPicture
         office={office}
         actionOf={actionOf}
@@ -84,22 +87,31 @@ function DemoPanel({ demo, servingPi }: { demo: DemoControls; servingPi: string 
   return (
     <section class="panel demo-panel" aria-labelledby="demo-title">
       <h2 id="demo-title">{t("title")}</h2>
-      <p class="muted">
-        {t(isOnlyOnePiRunning(demo) ? "lastPi" : "help")}{" "}
-        {heater && t("heaterNow", { pi: heater.node_name })}{" "}
-        {heater?.has_thermometer === false && t("withoutThermometer")}
-        {partitioned && heater?.has_thermometer && t("withThermometer")}
-      </p>
-      <div class="demo-network">
-        <button type="button" onClick={() => demo.ask("POST", partitioned ? "heal" : "partition")}>
-          {partitioned ? t("heal") : t("partition")}
-        </button>
-        {partitioned && <Halves demo={demo} />}
-      </div>
+      <p class="muted">{t(isOnlyOnePiRunning(demo) ? "lastPi" : "help")}</p>
+      {heater && (
+        <p class="muted">
+          {t("heaterNow", { pi: heater.node_name })}{" "}
+          {!heater.has_thermometer && t("withoutThermometer")}
+          {heater.has_thermometer && t(partitioned ? "withThermometer" : "takeover")}
+        </p>
+      )}
+      {!useIsPhone() && <NetworkButton demo={demo} />}
+      {partitioned && <Halves demo={demo} />}
       <WireButton demo={demo} />
       <EmergencyButtons demo={demo} />
       <Captions demo={demo.state} servingPi={servingPi} />
     </section>
+  );
+}
+
+/** On a phone, this button is above the picture, so that both fit on the first screen. */
+function NetworkButton({ demo }: { demo: DemoControls }) {
+  const t = useTexts("demo");
+  const action = demo.state.partitioned ? "heal" : "partition";
+  return (
+    <button type="button" class="demo-network" onClick={() => demo.ask("POST", action)}>
+      {t(action)}
+    </button>
   );
 }
 

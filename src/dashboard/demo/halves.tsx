@@ -46,7 +46,7 @@ export function Halves({ demo: { state, ask } }: { demo: DemoControls }) {
             </p>
             {page !== null && (
               <a href={page} target="_blank" rel="noreferrer">
-                {t("openHalf")}
+                {t("openHalf", { number: index + 1 })}
               </a>
             )}
           </li>

@@ -12,11 +12,11 @@ import { Pulse } from "./pictured-pi.tsx";
 /** A card of the same size as a room's. */
 export function MeshCard({ office }: { office: LiveOffice }) {
   const t = useTexts("mesh");
-  const { pis, connections, title } = usePicturedMesh(office);
+  const { pis, connections, title, agreement } = usePicturedMesh(office);
 
   return (
     <section class="surface mesh-picture mesh-card" aria-label={t("picture")}>
-      <h3>
+      <h3 class={agreement === "online-agree" ? "tone-warning" : undefined}>
         <a href="#/pis">{title}</a>
       </h3>
       <p>{t("noServer", { name: office.self.name })}</p>

@@ -95,10 +95,11 @@ export function usePicturedMesh(
   );
 
   const agreement = isDisconnected ? "no-answer" : mesh.agreement.state;
-  const title =
-    agreement === "all-agree" && mesh.agreement.agreeing === 2
-      ? t("agreement.both-agree")
-      : t(`agreement.${agreement}`, { count: mesh.agreement.agreeing });
+  const { agreeing } = mesh.agreement;
+  // Offline Pis matter more than the others being in sync, so the title counts them instead.
+  const count = agreement === "online-agree" ? pis.length - agreeing : agreeing;
+  const key = agreement === "all-agree" && count === 2 ? "both-agree" : agreement;
+  const title = t(`agreement.${key}`, { count, total: pis.length });
   return { pis, connections, agreement, title } as const;
 }
 
@@ -150,10 +151,9 @@ export function MeshPicture({ office, actionOf, partitioned, newConnections }: P
 type ShownAgreement = MeshDocument["agreement"]["state"] | "no-answer";
 
 const QUESTION_MARK = "M9 9.2a3 3 0 1 1 4.6 2.6c-1 .7-1.6 1.2-1.6 2.4M12 17.6v.1";
-const TICK = "M6.5 12.5l3.7 3.7 7.3-8";
 const AGREEMENT_ICON_PATHS: Readonly<Record<ShownAgreement, string>> = {
-  "all-agree": TICK,
-  "online-agree": TICK,
+  "all-agree": "M6.5 12.5l3.7 3.7 7.3-8",
+  "online-agree": "M12 6.5v7M12 17.6v.1",
   differing: "M6 9h12l-3-3M18 15H6l3 3",
   unknown: QUESTION_MARK,
   "no-answer": QUESTION_MARK,

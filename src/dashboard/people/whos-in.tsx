@@ -10,7 +10,7 @@ import { networkHref } from "../browser/route.ts";
 import { useShared } from "../browser/shared.ts";
 import { trueLast } from "../browser/sorting.ts";
 import type { LiveOffice } from "../connection/office.ts";
-import { useHidesPeople } from "../connection/user.ts";
+import { may, useHidesPeople, useUser } from "../connection/user.ts";
 import { compareNames } from "../texts/format.ts";
 import { useTexts } from "../texts/locale.ts";
 import { ownDevice } from "./own-device.ts";
@@ -123,11 +123,15 @@ export function WhosIn({ office }: { office: LiveOffice }) {
   );
 }
 
-/** Links to the hosts on the network that no one has identified yet, and shows their number. */
+/**
+ * Links to the hosts that no one has identified yet, and shows their number. Only administrators
+ * get the link, because others can't see the names that hosts use, and would count too many.
+ */
 export function UnknownDevices({ office }: { office: LiveOffice }) {
   const t = useTexts("common");
   const count = [...office.network.values()].filter(isUnknownHost).length;
-  return count === 0 ? null : <a href={networkHref("unknown")}>{t("unknownDevices", { count })}</a>;
+  if (!may(useUser(), "administer") || count === 0) return null;
+  return <a href={networkHref("unknown")}>{t("unknownDevices", { count })}</a>;
 }
 
 /** An avatar with the first letters of a person's first and last names. */

@@ -1,5 +1,6 @@
 // Shows administrators the changes that lost to a concurrent change, and lets them choose.
 
+import type { RenderableProps } from "preact";
 import { SECOND_MS } from "#base/time/time";
 import type { ConflictDocument } from "#office/conflicts/schemas";
 import { conflictTitle, settingOf } from "#office/conflicts/shared/title";
@@ -9,6 +10,7 @@ import { send } from "../connection/requests.ts";
 import { Form } from "../forms/forms.tsx";
 import { settingsTexts } from "../forms/settings-texts.ts";
 import { valueText } from "../forms/value-text.ts";
+import { whoSet } from "../texts/authors.ts";
 import { roomName } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import "./conflicts.css";
@@ -18,12 +20,13 @@ import { useRead } from "../connection/use-read.ts";
 const PATH = "/v1/conflicts";
 const POLL_MS = 5 * SECOND_MS;
 
-export function ConflictList({ office }: { readonly office: LiveOffice }) {
+/** Shows `children` instead if there are no conflicts. */
+export function ConflictList({ office, children }: RenderableProps<{ office: LiveOffice }>) {
   const t = useTexts("conflicts");
   const read = useRead<ConflictDocument[]>(PATH, { everyMs: POLL_MS });
   const conflicts = read.data ?? [];
   const failure = <ReadFailure read={read} what="conflicts" />;
-  if (conflicts.length === 0) return failure;
+  if (conflicts.length === 0) return read.data ? children : failure;
 
   return (
     <section class="lost-changes" aria-label={t("title")}>
@@ -58,12 +61,14 @@ function ConflictPanel({ conflict, office }: PanelProps) {
     if (conflict.field === "room") return roomName(String(value));
     return valueText(settingOf(conflict), value, settingsTexts(locale));
   };
+  // `by` is "AUTHOR (PI)". The author gets the same name as on a room's page.
+  const nameAuthor = (by: string) => by.replace(/^.*?(?= \()/, (who) => whoSet({ who }, locale.t));
   const showSide = (side: "kept" | "lost") => (
     <p>
       <span class="muted">{t(side)}</span>
       <b>{describeValue(side)}</b>
       <small class="muted">
-        {conflict[side].by}, {locale.format.dateTime(conflict[side].at)}
+        {nameAuthor(conflict[side].by)}, {locale.format.dateTime(conflict[side].at)}
       </small>
     </p>
   );

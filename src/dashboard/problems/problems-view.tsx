@@ -54,6 +54,8 @@ export function ProblemsView({ office }: { readonly office: LiveOffice }) {
   // Don't group search results, so that no match is hidden inside a collapsed group.
   const rows = useQuery().get("q") ? all.map(toSingleGroup) : groupSimilar(all);
   const options = severityOptions(all, locale);
+  const noAlerts = all.length === 0 && <EmptyState icon="fine" title={t("noAlerts")} />;
+  const count = [...office.rooms.values()].filter((room) => room.out_of_range[0]).length;
 
   const nameCell = (group: ProblemGroup) => {
     const { key, first } = group;
@@ -94,12 +96,9 @@ export function ProblemsView({ office }: { readonly office: LiveOffice }) {
       key: "remedy",
       title: t("alerts.remedy"),
       cell: (group) => (
-        <>
-          <p class="alert-sentence">
-            {withUnbrokenUnits(describeRemedy(group, locale))} <LearnMore type={group.first.type} />
-          </p>
-          <AlertStatus alerts={group.alerts} />
-        </>
+        <p class="alert-sentence">
+          {withUnbrokenUnits(describeRemedy(group, locale))} <LearnMore type={group.first.type} />
+        </p>
       ),
     },
     {
@@ -108,6 +107,11 @@ export function ProblemsView({ office }: { readonly office: LiveOffice }) {
       cell: (group) => <SeverityCell group={group} />,
       sortValue: ({ first }) => SEVERITIES.indexOf(first.severity),
       onPhone: "beside",
+    },
+    {
+      key: "status",
+      title: t("roomList.status"),
+      cell: (row) => <AlertStatus alerts={row.alerts} />,
     },
   ];
 
@@ -127,10 +131,11 @@ export function ProblemsView({ office }: { readonly office: LiveOffice }) {
             group.alerts.map((problem) => searchText(problem, locale)).join(" ")
           }
           searchLabel={t("alerts.filter")}
-          empty={<EmptyState icon="fine" title={t("noAlerts")} />}
+          empty={!isAdministrator && noAlerts}
         />
+        {count > 0 && <a href="#/?show=out-of-range">{t("alerts.outOfRange", { count })}</a>}
         {!isAdministrator && <SignInNote text={t("choresAfterSignIn")} />}
-        {isAdministrator && <ConflictList office={office} />}
+        {isAdministrator && <ConflictList office={office}>{noAlerts}</ConflictList>}
       </div>
       {isAdministrator && <Silences />}
       <PastAlerts />

@@ -1,5 +1,5 @@
 // The headline of the start page and the wall screen. It sums up the office in one line, such as
-// "Lab is stuffy · 3 rooms free · 5 people in".
+// "Lab is stuffy · 3 rooms free to book · 5 people in".
 
 import type { TFunction } from "i18next";
 import { isOfType } from "#base/problems/fault";
@@ -8,6 +8,7 @@ import type { RoomDocument } from "#office/rooms/schemas";
 import { hasReadings } from "#office/rooms/shared/document-readings";
 import { withQuery } from "../browser/address.ts";
 import { PROBLEMS_HREF, roomHref } from "../browser/route.ts";
+import { useIsPhone } from "../browser/screen-size.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { findChartHref } from "../problems/chart-link.ts";
 import { type ProblemList, titleOf, titlesOf } from "../problems/reader-problems.ts";
@@ -22,10 +23,12 @@ const TITLES_LENGTH_MAX = 64;
 const CRITICAL_TITLES_MAX = 3;
 /** A shorter headline is sized as if it had this many characters. */
 const LENGTH_MIN = 40;
+/** A headline of this length leaves most of its second line free on a phone. */
+const ONE_LINE_LENGTH = 50;
 
 export const PEOPLE_IN_HREF = withQuery("#/people", { show: "in" });
 
-/** One part of the headline, such as "3 rooms free". */
+/** One part of the headline, such as "3 rooms free to book". */
 interface GlancePart {
   readonly tone: "critical" | "trouble" | "info" | "fine" | "plain";
   readonly text: string;
@@ -52,6 +55,12 @@ export function Glance({ office, problems, counts }: Props) {
 
   // The wall screen shrinks the font of a long headline. Each separator counts as three characters.
   const length = parts.reduce((sum, { text }) => sum + text.length + 3, 0);
+  // A phone shows the mesh far below, but it reserves two lines for the headline.
+  if (useIsPhone() && counts === "links" && length <= ONE_LINE_LENGTH && office.nodes.size > 1) {
+    const text = t("withoutServer", { count: office.nodes.size });
+    parts.push({ tone: "plain", text, href: "#/pis" });
+  }
+
   return (
     <p class="glance" style={{ "--length": Math.max(LENGTH_MIN, length) }}>
       {parts.map(({ text, tone, href }) => (
@@ -92,6 +101,10 @@ function troubleParts(office: LiveOffice, problems: ProblemList, locale: Locale)
     ...infos.map((part): GlancePart => ({ ...part, tone: "info" })),
   ];
 
+  // The alert about an offline Pi is raised after a delay. Don't say "No alerts" until then.
+  const offline = [...office.nodes.values()].filter(({ state }) => state === "offline").length;
+  const offlinePis = troublePart(t("severalProblems.pi-offline", { count: offline }), "#/pis");
+  if (parts.length + problems.length === 0 && offline > 0) return [offlinePis];
   if (parts.length === 0 && problems.length > 0) return [{ ...allAlerts, tone: "info" }];
 
   const titles = parts.map(({ text }) => text);

@@ -81,11 +81,6 @@ export function roomColumns(
     },
     readingColumn("co2"),
     {
-      key: "measurements",
-      title: t("roomList.measurements"),
-      cell: ({ room }) => room.measurements && <Measurements room={room} />,
-    },
-    {
       key: "thermostat",
       title: t("roomList.thermostat"),
       cell: ({ thermostat }) => thermostat && <ThermostatCell thermostat={thermostat} />,
@@ -112,6 +107,7 @@ const NameCell = memo(function Name(props: CellProps & { thermostatState: string
       <a href={roomHref(room.room)}>{roomName(room.room)}</a>{" "}
       {namesWindow && <span class="tag">{t("thermostatBadges.window")}</span>}{" "}
       <RoomTrouble room={room} problems={problems} />
+      <Measurements room={room} />
     </div>
   );
 });

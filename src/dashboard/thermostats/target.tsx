@@ -3,8 +3,7 @@
 
 import type { TFunction } from "i18next";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { isUnnamedAdministrator, SOMEONE } from "#office/network/shared/unnamed-authors";
-import { isIpAddress } from "#office/network/shared/visitor-address";
+import { isUnnamedAdministrator } from "#office/network/shared/unnamed-authors";
 import type { AnyTargetDocument, RoomDocument } from "#office/rooms/schemas";
 import { VISITOR_TARGETS } from "#office/settings/shared/visitor-targets";
 import { nodeNowMs } from "../browser/node-clock.ts";
@@ -12,6 +11,7 @@ import { useTimedText } from "../browser/timers.ts";
 import { errorText, send, type WriteResult } from "../connection/requests.ts";
 import { may, useUser } from "../connection/user.ts";
 import { CardError, SecondaryButton, SmallButton } from "../parts/controls.tsx";
+import { whoSet } from "../texts/authors.ts";
 import type { LocaleFormat } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
 
@@ -122,7 +122,6 @@ export function Target({ room, target, temperature, scheduled, comfort, undo, ac
     if (!result.ok) setError(errorText(result, t));
   };
 
-  const conflictNote = target === undefined ? "" : concurrentText(target, t, format);
   // Show the buttons until we know who the user is, because most people may use them.
   const isReadOnly = user !== undefined && !may(user, "use", room);
   if (isReadOnly && shownC === undefined) return null;
@@ -172,10 +171,9 @@ export function Target({ room, target, temperature, scheduled, comfort, undo, ac
               </button>
             )}
           </span>
-          <span class="target-state" title={conflictNote}>
-            {conflictNote !== "" && <span class="note poor">{conflictNote}</span>}
-            {conflictNote === "" && undoButton}
-            {conflictNote === "" && undo === undefined && temperature !== undefined && (
+          <span class="target-state">
+            {undoButton}
+            {undo === undefined && temperature !== undefined && (
               <Difference temperature={temperature} target={shownC} action={action} />
             )}
           </span>
@@ -220,7 +218,7 @@ export function TargetActions({ room, target, dial }: ActionsProps) {
             who: whoSet(target, t),
           })}
         </span>
-        {dial && conflictNote !== "" && <span class="note poor">{conflictNote}</span>}
+        {conflictNote !== "" && <span class="note poor">{conflictNote}</span>}
         {may(useUser(), "use", room) && (
           <>
             {typeof undo === "number" && undo !== (dial ?? target.value) && (
@@ -281,18 +279,4 @@ function concurrentText(
       : t("alsoCleared", { by }),
   );
   return changes.join("; ");
-}
-
-/**
- * Returns who set a target, in the user's language. The Pi identifies visitors by an English phrase
- * or by an IP address. We call them "visitor", because addresses only belong in the log.
- */
-function whoSet(
-  { who, phone_of: owner, anonymous }: Pick<AnyTargetDocument, "who" | "phone_of" | "anonymous">,
-  t: TFunction<"common">,
-): string {
-  if (owner !== undefined) return t("phoneOf", { owner });
-  if (isUnnamedAdministrator(who)) return t("anAdministrator");
-  if (who === SOMEONE) return t("someone");
-  return anonymous || isIpAddress(who) ? t("visitor") : who;
 }
