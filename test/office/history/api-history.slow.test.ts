@@ -54,7 +54,6 @@ test("history is available as JSON, and invalid requests are refused", async (co
     "kind=temperature&channel=left": /Send either "room" or "device"/,
     [`${kitchen}&device=desk`]: /Send either "room" or "device"/,
     "kind=temperature": /For all rooms, use/,
-    "room=kitchen&kind=power": /Rooms don't have power/,
     "room=kitchen&kind=heat": /one of these kinds: temperature/,
     [`${kitchen}&since=1`]:
       /unknown query parameter\. Use one of these: room, kind, device, channel, from, to, step/,

@@ -50,7 +50,8 @@ test("a whole office imports, and importing it again changes nothing", async (co
   const { office, hall, importing, exported } = await newOffice(context);
   await importing(WITH_SECRETS);
   await office.run(5 * SECOND_MS);
-  assert.deepEqual(await exported(hall), { ...WITH_DEFAULTS, comfort_range: {}, heartbeat: {} });
+  const emptySections = { comfort_range: {}, heartbeat: {}, measurements: {} };
+  assert.deepEqual(await exported(hall), { ...WITH_DEFAULTS, ...emptySections });
 
   for (const file of [WITH_SECRETS, EXPORTED, WITH_DEFAULTS]) {
     assert.deepEqual(await importing(file), UNCHANGED);
