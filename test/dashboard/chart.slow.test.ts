@@ -7,7 +7,7 @@ import { reportFeature } from "#office/report/feature";
 import { targetChange } from "#office/rooms/changes";
 import { TARGET_RULE } from "../support/office-changes.ts";
 import { launch, skip } from "./chromium.ts";
-import { steadyActivity, wavyRooms } from "./fake-history.ts";
+import { steadyActivity, wavyChart, wavyRooms } from "./fake-history.ts";
 import { chartAction } from "./room-page.ts";
 import { serveKitchen } from "./served-office.ts";
 
@@ -93,4 +93,19 @@ test("a room's page says whether the heating ran last night", { skip }, async (c
   await page.setViewportSize({ width: 1_366, height: 768 });
   const band = await page.locator(".band-cooling").boundingBox();
   assert.ok(band && band.y + band.height < 768, "the chart fits a laptop's first screen");
+});
+
+test("a window's chart shows the share of the time that it was open", { skip }, async (context) => {
+  const { port, pi } = await serveKitchen(context);
+  pi.measure(1, { room: "kitchen", sensor: "window", kind: "contact" });
+  context.mock.method(pi.use(historyFeature), "chart", async (query: HistoryQuery) => {
+    const { points } = await wavyChart(query);
+    return { ...query, points: points.map(({ atMs }) => ({ atMs, mean: 0.9, min: 0, max: 1 })) };
+  });
+
+  const browser = await launch();
+  context.after(() => browser.close());
+  const page = await browser.newPage();
+  await page.goto(`http://127.0.0.1:${port}/#/room/kitchen?chart=contact`);
+  await page.locator(".u-legend", { hasText: /open 10\s% of the time/ }).waitFor();
 });

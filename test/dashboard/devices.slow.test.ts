@@ -86,7 +86,10 @@ test("an administrator adds, renames, moves, calibrates and removes another Pi's
 
   await openView(page, "Devices");
   const discoveredDevices = page.locator(".new-device");
-  await waitForText(discoveredDevices.last(), /^Govee H507568\.0.°Flab-pi · Weak signal/);
+  await waitForText(
+    discoveredDevices.last(),
+    /^Govee H5075Temperature:.68\.0.°Flab-pi · Weak signal/,
+  );
 
   // The rows keep their places when one device disappears and a nearer one appears.
   json[1] = discovered("near", "sensor", { platform: "push", name: "Near", node: pi }, -40);

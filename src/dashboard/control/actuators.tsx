@@ -386,6 +386,10 @@ function explainActuator(
   locale: Locale,
   shownNext?: string,
 ): string {
+  // While a room is heated or cooled to its target, the thermostat's panel already says so.
+  const isForTarget = "target" in actuator.reason && actuator.reason.kind === "temperature";
+  if (isForTarget && actuator.desired === "on" && shownNext !== undefined) return "";
+
   const reason = reasonOf(withCurrentValue(actuator, room), locale);
   const next = besidesOverride(actuator.next);
   if (next === undefined || next.text === shownNext || regulatesItself(actuator)) return reason;

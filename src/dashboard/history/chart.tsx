@@ -135,7 +135,7 @@ function buildSeries(
   bars: uPlot.Series.PathBuilder | undefined,
 ) {
   const { kind, format, backdrop, colour } = canvas;
-  const text = (raw?: number | null) => (typeof raw === "number" ? format.mean(kind, raw) : "–");
+  const text = (raw?: number | null) => (typeof raw === "number" ? format.point(kind, raw) : "–");
   const value = (_: uPlot, raw: number | null) => text(raw);
 
   // Unless the user is pointing at the chart, the legend shows the extremes of the whole period.

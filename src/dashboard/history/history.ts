@@ -94,13 +94,19 @@ export async function loadSeries(
   return answer.ok ? { ok: true, document: withGaps(answer.document) } : answer;
 }
 
+/** The Pi stores the share of the time that a contact was closed, but charts show it open. */
+export function toChartPoints(kind: string, points: HistoryDocument["points"]): typeof points {
+  if (kind !== "contact") return points;
+  return points.map(([time, mean, lowest, highest]) => [time, 1 - mean, 1 - highest, 1 - lowest]);
+}
+
 /** There is a gap between two points that are more than this many steps apart. */
 const GAP_STEPS = 1.5;
 
 /** The Pi omits steps without data. This inserts an empty point in each gap, to break the line. */
-function withGaps({ complete, step_s, points }: HistoryDocument): RoomSeries {
+function withGaps({ kind, complete, step_s, points }: HistoryDocument): RoomSeries {
   const series: SeriesPoint[] = [];
-  for (const [time, mean, lowest, highest] of points) {
+  for (const [time, mean, lowest, highest] of toChartPoints(kind, points)) {
     const atS = Date.parse(time) / 1_000;
     const [previousS = atS] = series.at(-1) ?? [];
     if (atS - previousS > step_s * GAP_STEPS) series.push([previousS + step_s, null, null, null]);

@@ -14,8 +14,10 @@ import { useLocale } from "../texts/locale.ts";
  * `hoursIn`, which gives a room's hours out of range if they are known. The function itself is
  * undefined if there are no figures for this measurement or period. `limits` states the limits.
  */
-export function useHoursOutOfRange(history: OfficeHistoryDocument) {
-  const { kind, from, to } = history;
+export function useHoursOutOfRange(history: OfficeHistoryDocument, spanS: number) {
+  const { kind, to } = history;
+  // The history begins with a whole step, so it is slightly longer than the chosen period.
+  const from = new Date(Date.parse(to) - spanS * 1_000).toISOString();
   const { format } = useLocale();
   const isTooLong = Date.parse(to) - Date.parse(from) > ACTIVITY_DAYS_MAX * DAY_MS;
   const counted = isTooLong ? [] : COUNTED_LIMITS.filter((limit) => limit.kind === kind);

@@ -2,6 +2,7 @@
 // each room gets its own row with a small chart, called a strip. All strips share one time axis.
 
 import { useMemo, useState } from "preact/hooks";
+import { PERIODS } from "#base/time/period-lengths";
 import type { OfficeHistoryDocument } from "#office/history/schemas";
 import { useQueryChoice, withQuery } from "../browser/address.ts";
 import { roomHref } from "../browser/route.ts";
@@ -61,7 +62,7 @@ export function RoomStrips({ history, period }: Props) {
     [history, format],
   );
 
-  const { read, hoursIn, limits } = useHoursOutOfRange(history);
+  const { read, hoursIn, limits } = useHoursOutOfRange(history, PERIODS[period.length].spanS);
   const hasHoursOutside = hoursIn !== undefined;
   const [order, setOrder] = useQueryChoice("sort", ORDERS, hasHoursOutside ? "outside" : "name");
   const rank = RANKS[order];
@@ -91,6 +92,7 @@ export function RoomStrips({ history, period }: Props) {
         <button type="button" onClick={() => setOrder(key)}>
           {titleOf(key)}
         </button>
+        {key === "outside" && <div>{t("counted")}</div>}
       </th>
     );
   };

@@ -8,6 +8,7 @@ import type { OfficeHistoryDocument } from "#office/history/schemas";
 import { summarisePoints } from "#office/history/shared/point-figures";
 import { findShade, sideOf, type ValueRange } from "../parts/colour-scale.ts";
 import { roomText } from "../texts/format.ts";
+import { toChartPoints } from "./history.ts";
 
 export type Strip = ReturnType<typeof drawStrips>["strips"][number];
 
@@ -48,7 +49,8 @@ export function drawStrips(history: OfficeHistoryDocument) {
   };
 
   const strips = history.rooms.map((roomHistory) => {
-    const { room, name, points } = roomHistory;
+    const { room, name } = roomHistory;
+    const points = toChartPoints(history.kind, roomHistory.points);
     const range = rangeOf(roomHistory);
     const byStep = groupBy(points, ([time]) => stepOf(time));
     const bySide = groupBy(points, ([, mean]) => sideOf(mean, range));

@@ -20,7 +20,7 @@ export function sideOf(value: number, { low, high }: ValueRange): ComfortSide {
 
 /**
  * Returns the CSS colours for one side of the comfort range, starting with the lowest value.
- * Comfortable temperatures go from blue to orange, and other kinds from faint to full teal.
+ * Comfortable temperatures go from cool to warm, and other kinds from faint to full teal.
  */
 export function listShades(kind: string, side: ComfortSide): readonly string[] {
   if (side === "below") return ["var(--scale-far-below)", "var(--scale-below)"];

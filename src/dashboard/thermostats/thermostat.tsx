@@ -100,6 +100,8 @@ export function Thermostat({ office, room, thermostat }: Props) {
   const degrees = format.temperature;
   const actuators = thermostat.actuators.flatMap((id) => office.actuators.get(id) ?? []);
   const next = besidesOverride(thermostat.next);
+  // "Heating stops at 21 °C" would only repeat the target.
+  const isObvious = next?.type === "threshold" && next.to === "off" && next.value === shownTarget;
   return (
     <section class={`panel thermostat ${mode}`} aria-labelledby="thermostat-title">
       <div class="control-row thermostat-head">
@@ -136,7 +138,7 @@ export function Thermostat({ office, room, thermostat }: Props) {
           {t("turnOnForTarget")}
         </p>
       )}
-      {next && !isTargetUnused && (
+      {next && !isTargetUnused && !isObvious && (
         <p class="muted">{nextChangeText(next, { actuators, room }, locale)}</p>
       )}
       {actuators

@@ -45,7 +45,7 @@ const BOOKED_PAGES = [
 ];
 
 /** Names that people have given, and that may be too long for their place. */
-const GIVEN_NAMES = [...LONG_NAMES, LONG_TITLE, "Calendar offline"];
+const GIVEN_NAMES = [...LONG_NAMES, LONG_TITLE, "Calendar offline", "did:key:"];
 
 export function nameOf({ screen, theme, language, state }: Combination): string {
   return `${screen}-${theme}-${language}-${state}`;

@@ -147,7 +147,7 @@ test("a gap in the data counts as neither empty nor comfortable, and the future 
   const summary = await office.wait(pi.use(reportFeature).summary());
   assert.deepEqual(summary.split("\n"), [
     finding("summary", { first: "2026-01-05", last: "2026-01-11" }),
-    finding("gaps", { rooms: "Lab (97% do tempo)" }),
+    finding("gaps", { rooms: "Lab (97\u00a0% do tempo)" }),
     finding("bad-air", { rooms: "em Lab durante 2 horas" }),
     finding("too-cold", { rooms: "em Lab durante 2,2 horas" }),
     finding("limits.used", {

@@ -11,6 +11,7 @@ import type { ReportDocument, ReportFinding } from "../schemas.ts";
 function findingSentence(finding: ReportFinding, formats: Formats): string {
   const t = textsIn(formats.language, "findings");
   const rooms = finding.rooms.map(({ name, value }) => {
+    if (finding.type === "little-use") return name;
     if (finding.unit === "share") {
       const percent = Math.round(100 * value);
       // The value is the share that has data, but the sentence names the share that is missing.
