@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { roomChange } from "#office/rooms/changes";
+import { until } from "../support/until.ts";
 import { accessibilityIssues, PHONE, skip, waitForText } from "./chromium.ts";
 import { fakeReport, serveReports } from "./fake-report.ts";
 import { Inspector } from "./layout/inspector.ts";
@@ -70,5 +71,7 @@ test("a full floor plan scrolls on a phone, and colours each room by its own ran
 
   await page.locator(".pin").first().focus();
   await page.keyboard.press("ArrowRight");
-  await page.waitForFunction(`document.querySelector(".plan-frame").scrollLeft > 0`);
+  await until("the plan scrolls", () =>
+    page.evaluate<boolean>(`document.querySelector(".plan-frame").scrollLeft > 0`),
+  );
 });

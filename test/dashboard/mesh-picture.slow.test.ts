@@ -7,6 +7,7 @@ import { nodesFeature } from "#office/nodes/feature";
 import type { NodeView } from "#office/nodes/node-views";
 import { problemAt } from "#office/nodes/problems";
 import type { MemoryPi } from "../support/memory-office.ts";
+import { until } from "../support/until.ts";
 import { accessibilityIssues, PHONE, screenshot, skip, tableRow, WALL } from "./chromium.ts";
 import { assignFloors, nodesIn } from "./large-office.ts";
 import { serveDashboard, startOffice } from "./served-office.ts";
@@ -207,7 +208,7 @@ for (const path of ["#/", "#/pis"]) {
     };
     await measure(20.1);
     await measure(20.2);
-    await page.waitForFunction("pulses.length > 0");
+    await until("the Pi lights up", () => page.evaluate<boolean>("pulses.length > 0"));
     const pulses = await page.evaluate<string[]>("pulses.splice(0)");
     assert.ok(pulses.every((href) => decodeURIComponent(href).endsWith(kitchen.host.id)));
 
