@@ -334,7 +334,7 @@ test("only administrators get a count of unnamed hosts, without their MAC addres
   await page.getByText("Português").click();
   await page.getByRole("heading", { name: "Pessoas" }).waitFor();
   await page.getByText("1 dispositivo sem nome").waitFor();
-  assert.equal(await page.evaluate("document.documentElement.lang"), "pt");
+  await page.locator('html[lang="pt"]').waitFor();
 
   await page.getByText("°F", { exact: true }).click();
   await openView(page, "Salas");

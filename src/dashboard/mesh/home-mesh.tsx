@@ -38,7 +38,7 @@ export function MeshSummary({ office }: { office: LiveOffice }) {
       <span class="mesh-line-dot">
         <Pulse arrival={latest} />
       </span>
-      {title} · {t("withoutServer")}
+      {agreement === "all-agree" ? t("withoutServer", { title }) : title}
     </a>
   );
 }

@@ -143,7 +143,7 @@ export function MeshPicture({ office, actionOf, partitioned, newConnections }: P
       ) : (
         <MeshFloors pis={pis} connections={connections} rooms={office.rooms} actionOf={actionOf} />
       )}
-      <p class="note mesh-legend">{t("legend")}</p>
+      {!partitioned && <p class="note mesh-legend">{t("legend")}</p>}
     </section>
   );
 }
