@@ -35,6 +35,7 @@ const FAILURE = ".read-failure";
 function isExtra(path: string, view: string): boolean {
   if (path === "/v1/discovered-devices") return view !== "devices";
   if (path === "/v1/devices" && view === "office") return true;
+  if (path === "/v1/readings" && view === "pis") return true;
   if (path === "/v1/history") return view === "office" || view === "wall";
 
   return path === "/v1/demo" || view === "sign";
@@ -118,7 +119,8 @@ test("every view recovers from a failed read, and reports a refused one", {
 });
 
 /** These texts say that there is nothing, which a view can't know before its reads are answered. */
-const NOTHING = /\bno (readings|past|data|devices)|there (are|is) no|connect a|press enter/i;
+const NOTHING =
+  /\bno (readings|past|data|devices)|there (are|is) no(?! server)|connect a|press enter/i;
 
 test("no everyday view says that there is nothing while its reads are pending", {
   skip,

@@ -38,8 +38,8 @@ test("every page that shows a device gives the same status and values, once", {
     await page.goto(`${origin}/${hash}`);
   };
   const expected: Record<string, readonly [status: string, values: string]> = {
-    near: ["Working", "Temperature: 21.0\u00a0°C"],
-    far: ["Working", "Temperature: 22.0\u00a0°C"],
+    near: ["Working", "Temperature:\u00a021.0\u00a0°C"],
+    far: ["Working", "Temperature:\u00a022.0\u00a0°C"],
     silent: ["Stale readings", ""],
     unheard: ["Waiting for the first reading", ""],
   };

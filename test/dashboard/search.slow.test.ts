@@ -71,7 +71,7 @@ test("search finds a room, a person and an offline Pi in an office with 300 room
   await results.first().click();
   await waitForText(page.locator(".pi-page"), /office-77-pi.*Offline.*Check its power/);
   await page.locator(".page-parent").click();
-  await page.getByText(/^\d+ Pis? needs? attention$/).waitFor();
+  await page.getByRole("link", { name: /^Need attention [1-9]/ }).waitFor();
   await waitForText(page.locator(".data-row").first(), /office-77-pi.*Offline/);
   await screenshot(page, "attention-phone");
 });
