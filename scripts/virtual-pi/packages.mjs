@@ -7,10 +7,10 @@ import { ARCHITECTURES, nodeVersion } from "../../deploy/deb/runtime.mjs";
 import { once, tidy } from "./kernel.mjs";
 
 /**
- * Versions before and after every published release. The older one can't be below 0.7.0, or its
+ * Versions before and after every published release. The older one can't be below 0.8.0, or its
  * data would be refused as too old.
  */
-export const OLDER = "0.7.1";
+export const OLDER = "0.8.1";
 export const NEWER = "1000.0.0";
 
 const run = (file, args, cwd) => execFileSync(file, args, { cwd, stdio: "pipe" });

@@ -19,6 +19,7 @@ import { isCodeOf } from "#trust/members/join-code";
 import { membershipPath, readMembership } from "#trust/members/membership-file";
 import { asOwner, namesIn } from "./backup/data-files.ts";
 import { finishRestore } from "./backup/finish-restore.ts";
+import { checkDataVersion } from "./older-data/check.ts";
 import { openIdentity } from "./open-data.ts";
 
 const KEY_FILES = ["identity.pem", "identity.crt"];
@@ -58,6 +59,9 @@ async function changeOffice(
   // The intent is the parsed join code, together with the address to contact.
   const intent = code === undefined ? ok(undefined) : readJoinIntent(code, address);
   if (!intent.ok) return intent;
+
+  const version = checkDataVersion(dataDir);
+  if (!version.ok) return version;
 
   // If restoring a backup was interrupted, finish that first, because it can change the membership.
   const restored = finishRestore(dataDir);

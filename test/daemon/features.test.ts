@@ -82,12 +82,16 @@ function listExcessiveWrites(table: Table, site: Site, entries: Entries): readon
   }
 
   assert.ok(table instanceof SingleWriterTable, `${table.name} is a new kind of table`);
-  const [row] = entries.flatMap((entry) => table.read({ ...entry, origin: site.self }) ?? []);
+  // The entries are random, and an empty list has nothing to exaggerate, so take the largest row.
+  const bySize = entries.toSorted((left, right) => sizeOf(right) - sizeOf(left));
+  const [row] = bySize.flatMap((entry) => table.read({ ...entry, origin: site.self }) ?? []);
   assert.ok(row, `there is a valid row for ${table.name}`);
   return vary(row.key, row.value).map((varied) => (context) => table.set(context, ...varied));
 }
 
 type Entries = ReturnType<typeof hostileEntries>;
+
+const sizeOf = ({ value }: Entries[number]) => value?.length ?? 0;
 
 function vary(key: unknown, value: unknown): readonly [key: unknown, value: unknown][] {
   return [

@@ -9,7 +9,7 @@ import { STORE_FILE } from "#mesh/store/header";
 import { acquireLock } from "#mesh/store/lock";
 import { identityFromPem, syncToDisk } from "#trust/keys/identity";
 import { makeFolder } from "#trust/keys/make-folder";
-import { checkDataFormat, readMembership } from "#trust/members/membership-file";
+import { readMembership } from "#trust/members/membership-file";
 import { checkDataVersion } from "../older-data/check.ts";
 import { type Archive, openArchive, readArchive } from "./archive.ts";
 import { asOwner, dataFilesIn, namesIn } from "./data-files.ts";
@@ -59,7 +59,7 @@ function restoreFrom(backup: Archive, dataDir: string, over: RestoreOver): Resul
   const manifest = readArchive(backup);
   if (!manifest.ok) return manifest;
 
-  const format = checkDataFormat(dataDir);
+  const format = checkDataVersion(dataDir);
   if (!format.ok) return format;
   const made = makeFolder(dataDir);
   if (!made.ok) return made;

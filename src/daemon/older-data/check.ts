@@ -1,5 +1,5 @@
-// Refuses data from before version 0.7.0, without changing it. That version could still read older
-// records, so a folder that it has used may hold some. This version would skip them as invalid.
+// Refuses data that was last used by a version before 0.8.0, without changing it. Only 0.8.0 can
+// convert such data, and this version would silently lose parts of it.
 
 import { join } from "node:path";
 import { textOrEmpty } from "#base/optional-file";
@@ -10,14 +10,14 @@ import { createEntryCodec, IdentityTable } from "#mesh/protocol/replica/entry-co
 import { STORE_FILE } from "#mesh/store/header";
 import type { Snapshot } from "#mesh/store/port";
 import { readFromCopy } from "#mesh/store/unavailable-store";
-import { writeRecord } from "#mesh/tables/lww-map-write";
-import { auditTable } from "#office/access/audit/tables";
-import { importTable } from "#office/history/tables";
 import { nodeTable } from "#office/nodes/tables";
-import { settingHistoryTable } from "#office/report/tables";
 import { identityFromPem } from "#trust/keys/identity";
-import { checkDataFormat, explainOlderData, readMembership } from "#trust/members/membership-file";
-import { tables } from "../features.ts";
+import {
+  checkDataFormat,
+  explainOlderData,
+  OLDEST_VERSION,
+  readMembership,
+} from "#trust/members/membership-file";
 
 /**
  * Fails with advice if a folder's data is too old. `subject` names the data in that message. The
@@ -37,12 +37,9 @@ export function checkDataVersion(
   const snapshot = readFromCopy(join(folder, STORE_FILE));
   if (!snapshot.ok) return ok("unreadable");
 
-  const entries = decodeEntries(snapshot.value);
-  const version = findLastVersion(folder, entries);
-  if (version !== undefined && compareVersions(version, "0.7.0") < 0) {
-    return err(explainOlderData(subject));
-  }
-  return entries.some(isOlderRecord) ? err(explainOlderData(subject)) : ok("current");
+  const version = findLastVersion(folder, decodeEntries(snapshot.value));
+  const isTooOld = version !== undefined && compareVersions(version, OLDEST_VERSION) < 0;
+  return isTooOld ? err(explainOlderData(subject)) : ok("current");
 }
 
 function decodeEntries({ origins }: Snapshot): Entry[] {
@@ -60,25 +57,4 @@ function findLastVersion(folder: string, entries: readonly Entry[]): string | un
 
   const own = entries.find(({ origin, key }) => origin === identity.value.id && nodeTable.has(key));
   return own && nodeTable.read(own)?.value.version;
-}
-
-/** Whether an entry has a format that version 0.7.0 could read, but never wrote. */
-function isOlderRecord(entry: Entry): boolean {
-  const { key, value } = entry;
-  if (value === undefined) return false;
-
-  // Audit events had other categories.
-  if (auditTable.has(key)) return auditTable.keyOf(key) === undefined;
-
-  // A logger's late readings were stored as an import without a digest.
-  if (importTable.has(key)) return !importTable.isValid(entry);
-
-  // The report's past settings didn't say where people were counted.
-  if (key.startsWith(`${settingHistoryTable.name}/sensors/`)) {
-    const changes = settingHistoryTable.read(entry)?.value.changes ?? [];
-    return changes.some(({ json }) => !json.includes('"countedAt"'));
-  }
-
-  // The values that people set had no list of edits.
-  return tables.lwwMapOf(key) !== undefined && !writeRecord.decode(value).ok;
 }

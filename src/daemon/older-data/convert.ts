@@ -1,27 +1,28 @@
-// The one place that converts the data of versions 0.7.0 and 0.8.0. The rest of the code only
-// knows today's format. `check.ts` refuses anything older.
+// The one place that converts the data of version 0.8.0. The rest of the code only knows today's
+// format. `check.ts` refuses anything older.
 
-import { record } from "#base/bytes/tlv";
+import { record, uint } from "#base/bytes/tlv";
 import type { Feature, FeatureContext } from "#feature/feature";
-import { ONLY, singleKey } from "#mesh/tables/keys";
+import { singleKey, textKey } from "#mesh/tables/keys";
 import { singleWriterTable } from "#mesh/tables/single-writer-table";
 import { settingsTable } from "#office/settings/tables";
 import { convertExportedMeasurements, convertMeasurements } from "./measurements.ts";
-import { announcedTable, convertNotifications } from "./notifications.ts";
 
 /**
- * Version 0.7.0 writes this row when it starts, also after a rollback. A Pi that has the row
- * therefore still has to convert its data.
+ * Nothing reads or writes these tables, but an office that began with version 0.7.0 can still hold
+ * their rows. They are listed because a Pi reports an unknown table as newer data.
  */
-const previousVersionTable = singleWriterTable({
-  name: "modes-converted",
-  key: singleKey,
-  record: record({}),
-});
+const RETIRED_TABLES = [
+  singleWriterTable({ name: "modes-converted", key: singleKey, record: record({}) }),
+  singleWriterTable({
+    name: "announced",
+    key: textKey((key) => key !== ""),
+    record: record({ id: uint(1) }),
+  }),
+];
 
 export const conversionFeature: Feature = {
-  // List the tables that only 0.7.0 writes here. A Pi reports an unknown table as newer data.
-  tables: [previousVersionTable, announcedTable],
+  tables: RETIRED_TABLES,
   convertOfficeFile: convertExportedMeasurements,
   create(context) {
     context.run({ start: () => convertData(context) });
@@ -37,16 +38,4 @@ function convertData(context: FeatureContext): void {
     if (entries.some(({ key }) => settingsTable.has(key)))
       context.timers.set(0, () => convertMeasurements(context));
   });
-
-  // The old records stay until a later start, because other Pis or a rollback may still need them.
-  if (previousVersionTable.rows(context.replica).length === 0) {
-    const ownRows = announcedTable.rowsIn(context.replica.state(context.self));
-    for (const { key } of ownRows) announcedTable.delete(context, key);
-  }
-  if (!previousVersionTable.get(context.replica, context.self, ONLY)) return;
-
-  // Conversions go here, before the row is deleted. They run again after a power cut or a rollback,
-  // and version 0.7.0 must still work with their result.
-  convertNotifications(context);
-  previousVersionTable.delete(context, ONLY);
 }

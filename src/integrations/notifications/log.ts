@@ -53,9 +53,7 @@ export interface Message {
 }
 
 /** Returns the entries that haven't been superseded. There can be several after a partition. */
-export function selectCurrent<T extends Pick<LogRecord, "id" | "replaces">>(
-  entries: readonly T[],
-): readonly T[] {
+export function selectCurrent(entries: readonly LogEntry[]): readonly LogEntry[] {
   return entries.filter(({ id }) => !entries.some(({ replaces }) => replaces.includes(id)));
 }
 

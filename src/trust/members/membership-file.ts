@@ -12,6 +12,8 @@ import { readIfThere, writeSecret } from "../keys/identity.ts";
 const FILE = "membership.json";
 /** The format version of the whole data folder. */
 const FORMAT = 2;
+/** The oldest version whose data this version can open. */
+export const OLDEST_VERSION = "0.8.0";
 const schema = v.object({
   format: v.literal(FORMAT),
   mesh: v.string(),
@@ -19,7 +21,9 @@ const schema = v.object({
   contacts: v.optional(v.array(v.string()), []),
   // `install.sh` looks for this key too.
   removed: v.optional(v.literal(true)),
-  checked: v.optional(v.literal(true)),
+  // This is the `OLDEST_VERSION` that the folder was checked against. The flag `checked` of version
+  // 0.8.0 can't replace it, because that flag survives a rollback to 0.7.0.
+  checkedFor: v.optional(v.string()),
 });
 
 /** A node's stored membership, which consists of the office's id and the node's credential. */
@@ -31,7 +35,7 @@ export interface Membership {
   readonly contacts: readonly string[];
   /** Set once the node has learnt that it was removed from the office. */
   readonly removed?: true;
-  /** Set once the folder's database was found to hold no records that are too old to read. */
+  /** Set once the folder was found to be recent enough for this version. */
   readonly checked?: true;
 }
 
@@ -51,8 +55,8 @@ export function checkDataFormat(dataDir: string): Result<void> {
 /** Says why data is refused, and how to keep it. `subject` is a phrase such as "This backup". */
 export function explainOlderData(subject: string): string {
   return (
-    `${subject} has records from before Watercooler 0.7.0, which this version can't read. ` +
-    "Nothing was changed. Use 0.7.0 to export your settings and readings: see " +
+    `${subject} is from before Watercooler ${OLDEST_VERSION}, so this version can't read it. ` +
+    `Nothing was changed. If it is from 0.7.0, run it with ${OLDEST_VERSION} first. See ` +
     "docs/operations.md#if-your-data-is-too-old."
   );
 }
@@ -78,14 +82,14 @@ export function readMembership(dataDir: string): Result<Membership | undefined> 
       );
     }
 
-    const { contacts, removed, checked } = parsed.output;
+    const { contacts, removed, checkedFor } = parsed.output;
     const credential = new Uint8Array(Buffer.from(parsed.output.credential, "base64"));
     return ok({
       mesh,
       credential,
       contacts,
       ...(removed && { removed }),
-      ...(checked && { checked }),
+      ...(checkedFor === OLDEST_VERSION && { checked: true }),
     });
   } catch (error) {
     return err(`Can't read ${path}: ${(error as Error).message}`);
@@ -102,8 +106,11 @@ export function isMarkedAsRemoved(dataDir: string): boolean {
 export function writeMembership(dataDir: string, membership: Membership): void {
   const { mesh, contacts, removed, checked } = membership;
   const credential = Buffer.from(membership.credential).toString("base64");
+  const checkedFor = checked && OLDEST_VERSION;
+
+  // Version 0.8.0 reads `checked` after a rollback.
   const text = JSON.stringify(
-    { format: FORMAT, mesh, credential, contacts, removed, checked },
+    { format: FORMAT, mesh, credential, contacts, removed, checked, checkedFor },
     undefined,
     2,
   );

@@ -13,9 +13,6 @@ const CHANGES: Readonly<Record<string, (fixture: Fixture) => void>> = {
   "has lost its records in a power cut": ({ edit }) => edit("DELETE FROM verified"),
   "was changed by a release that keeps no records": ({ edit }) =>
     edit("DELETE FROM segments WHERE series = 1"),
-  "was written by 0.7.0": ({ edit }) =>
-    edit(`DROP TRIGGER segment_added; DROP TRIGGER segment_changed; DROP TRIGGER segment_deleted;
-      DROP TABLE verified`),
 };
 
 for (const [name, change] of Object.entries(CHANGES)) {

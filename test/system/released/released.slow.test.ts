@@ -55,11 +55,11 @@ for (const version of readdirSync(RELEASES)) {
   });
 }
 
-test("the settings that 0.7.0 exported can be imported, and change nothing", async (context) => {
-  const pi = await startSaved(context, join(RELEASES, "0.7.0"));
+test("the settings that 0.8.0 exported can be imported, and change nothing", async (context) => {
+  const pi = await startSaved(context, join(RELEASES, "0.8.0"));
   const before = await pi.send("GET", "/v1/office-file");
 
-  const imported = await pi.cli("settings", "import", join(RELEASES, "../settings-0.7.0.yaml"));
+  const imported = await pi.cli("settings", "import", join(RELEASES, "../settings-0.8.0.yaml"));
   assert.equal(imported.code, 0, imported.stderr);
   assert.deepEqual(await pi.send("GET", "/v1/office-file"), before);
 });

@@ -3,9 +3,12 @@ import { freePorts, NodeProcess } from "../../support/node-process.ts";
 import { inRepository } from "../../support/repository.ts";
 import { RUNTIME_ENV } from "../../support/service-unit.ts";
 
-/** The folder with one data folder for each release. */
+/**
+ * The folder with one data folder for each release. "0.8.0-after-0.7.0" was saved by 0.7.0, and
+ * then started once with 0.8.0.
+ */
 export const RELEASES = inRepository("test/system/released/fixtures");
-/** The folder with the compressed OpenAPI document of each release from 0.7.0 on. */
+/** The folder with the compressed OpenAPI document of each release from 0.8.0 on. */
 export const RELEASED_APIS = inRepository("test/system/released/openapi");
 /** The document that this version serves at /openapi.json. */
 export const BUILT_API = inRepository("dist/app/openapi.json");

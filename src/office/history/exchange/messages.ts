@@ -59,7 +59,6 @@ const replyFields = {
   bodies: many(bytes(2, SEGMENT_BYTES_MAX), BODIES_MAX),
   /** Whether the peer has more data, which didn't fit into this reply. */
   rest: oneOf(3, ["none", "more"] as const),
-  // Don't reuse the field number 4: version 0.7.0 reads it as a limit on requests.
 };
 const messageRecord = record({
   request: optional(nested(1, record(requestFields))),

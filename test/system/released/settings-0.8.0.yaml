@@ -3,7 +3,7 @@ calendars: {}
 chat: {}
 comfort_range: {}
 devices:
-  box-hnsc:
+  box-gtmh:
     name: Box
     node: lab-pi
     platform: push
