@@ -111,6 +111,17 @@ export interface Checked extends Verdict {
   readonly limit: LimitMemory;
 }
 
+/** The values from which a row and its fingerprint are built. */
+interface Draft {
+  readonly control: ActuatorControl;
+  readonly checked: Checked;
+  readonly occasion: "next" | "last";
+  readonly nowMs: Millis;
+  readonly mayRun: boolean;
+  readonly valve: ActuatorRecord["valve"];
+  readonly nextChange: NextChange;
+}
+
 /** Writes the row, the switch events and the history samples of one actuator. */
 export class ActuatorPublisher {
   /** The reason why the last attempt to write the row failed, if it did. */
@@ -172,35 +183,46 @@ export class ActuatorPublisher {
 
   /** Writes whatever has changed. Pass "last" when this Pi has stopped serving the actuator. */
   write(control: ActuatorControl, checked: Checked, occasion: "next" | "last"): void {
-    const { context, device } = this;
     this.shareTrip(control);
 
+    const nowMs = this.context.clock.monotonicMs();
+    this.writeSamples(control, checked, nowMs);
+    this.pinPlug(control);
+
+    const draft: Draft = {
+      control,
+      checked,
+      occasion,
+      nowMs,
+      mayRun: control.mayRun || (checked.decision.state === "on" && control.state === "off"),
+      valve: describeValve(control, checked),
+      nextChange: this.forecastNextChange(control, checked, nowMs),
+    };
+    const fingerprint = this.takeFingerprint(draft);
+    if (fingerprint === this.written.fingerprint && nowMs - this.written.atMs < REFRESH_MS) return;
+
+    const switchEvent = this.recordDecision(checked);
+    this.failure = this.storeRow(this.buildRow(draft, switchEvent));
+    if (this.failure === undefined) this.written = { fingerprint, atMs: nowMs };
+  }
+
+  /** Remembers the MAC address that a smart plug has reported at its configured address. */
+  private pinPlug({ status }: ActuatorControl): void {
+    const { address } = this.device.settings;
+    if (status?.mac && typeof address === "string" && address.length <= ADDRESS_BYTES_MAX)
+      this.plug = { address, mac: status.mac };
+  }
+
+  /** The row is only written when this fingerprint changes, or when it is due for a refresh. */
+  private takeFingerprint(draft: Draft): string {
+    const { context, device } = this;
+    const { control, checked, occasion, mayRun, valve, nextChange } = draft;
     const { state, sent, status, request, tripped, switchedApart } = control;
     const { decision, heard, limit } = checked;
     const { reason, claim } = decision;
-    const mayRun = control.mayRun || (decision.state === "on" && state === "off");
-    const nowMs = context.clock.monotonicMs();
-    this.writeSamples(control, checked, nowMs);
+    const setpoint = toHundredths(status?.setpoint);
 
-    const { address } = device.settings;
-    if (status?.mac && typeof address === "string" && address.length <= ADDRESS_BYTES_MAX)
-      this.plug = { address, mac: status.mac };
-
-    // The row stores a setpoint in hundredths of a degree.
-    const setpoint = status?.setpoint && Math.round(status.setpoint * 100);
-    // A "shift" corrects the setpoint for the room's thermometer. A device with coarse steps can
-    // round a small shift away, and then doesn't count as shifted.
-    const isAtTarget = status?.setpoint === decision.setpoint;
-    const isShifted =
-      control instanceof OwnValve && control.shift !== 0 && !isAtTarget ? (1 as const) : undefined;
-    const valve =
-      control instanceof OwnValve
-        ? { state: status?.state, setpoint, isShifted, unit: control.unit }
-        : undefined;
-
-    const nextChange = this.forecastNextChange(control, checked, nowMs);
-    // The row is only written when one of these values changes, or when it is due for a refresh.
-    const fingerprint = JSON.stringify([
+    return JSON.stringify([
       [occasion, checked.room, state, sent, status?.state, request, tripped, this.trip.tripVersion],
       [
         heard?.wallMs,
@@ -218,19 +240,23 @@ export class ActuatorPublisher {
         "aim" in reason && [reason.aim, reason.target],
         "room" in reason && reason.room,
       ],
-      [claim, mayRun, decision.setpoint, setpoint, isShifted, switchedApart],
+      [claim, mayRun, decision.setpoint, setpoint, valve?.isShifted, switchedApart],
       [limit, valve?.unit, heard?.modeId],
       // A forecast's figures can drift, so a change in them alone doesn't trigger a write.
       [nextChange.type, nextChange.to, nextChange.latest_at === undefined],
     ]);
-    if (fingerprint === this.written.fingerprint && nowMs - this.written.atMs < REFRESH_MS) return;
+  }
 
-    // Record a switch event if the decision has changed.
+  /** Returns the decision as a switch event, and stores that event if the decision has changed. */
+  private recordDecision(checked: Checked): ActuatorRecord["decision"] {
+    const { context, device } = this;
+    const { decision } = checked;
     const wallMs = Math.max(0, Math.round(context.clock.wallMs()));
     const decided = `${decision.state} ${decision.setpoint}`;
     const isChange = this.lastDecided !== undefined && decided !== this.lastDecided;
     this.lastDecided = decided;
     if (isChange) this.lastEventNumber += 1;
+
     const switchEvent = { ...checked.switchEvent(), wallMs, number: this.lastEventNumber };
     const eventsMax = this.switchEventsMax();
     if (isChange && eventsMax > 0) {
@@ -240,13 +266,22 @@ export class ActuatorPublisher {
         switchEvent,
       );
     }
+    return switchEvent;
+  }
+
+  private buildRow(draft: Draft, switchEvent: ActuatorRecord["decision"]): ActuatorRecord {
+    const { context, device } = this;
+    const { control, checked, occasion, nowMs, mayRun, valve, nextChange } = draft;
+    const { state, sent, status, request, tripped, switchedApart } = control;
+    const { decision, heard, limit } = checked;
 
     const ageMs = Math.round(nowMs - control.sinceMs);
     const { safe, platform } = device.config;
     // Without a timer or fail-safe wiring, the device would stay in this state if the Pi failed.
     const wouldStayUnsafe =
       state !== safe && !control.hasTimer && failSafeOf(platform)?.type !== "wiring";
-    const row: ActuatorRecord = {
+
+    return {
       version: increment(rowsOf(context.replica, device)[0]?.value.version ?? 0),
       // These two only differ after a restart, which sets `isOver` and clears `isHandover`.
       isOver: occasion === "last" ? 1 : undefined,
@@ -255,7 +290,7 @@ export class ActuatorPublisher {
       state,
       isConfirmed: status === undefined ? undefined : 1,
       ageMs,
-      wallMs: Math.max(0, wallMs - ageMs),
+      wallMs: Math.max(0, switchEvent.wallMs - ageMs),
       decision: switchEvent,
       next: JSON.stringify(nextChange),
       sent,
@@ -271,27 +306,32 @@ export class ActuatorPublisher {
       stays: wouldStayUnsafe ? 1 : undefined,
       heard,
       ...limit,
-      claim: claim || undefined,
+      claim: decision.claim || undefined,
       mayRun: mayRun ? 1 : undefined,
       valve,
     };
+  }
+
+  /** Stores the row. Returns the fault if that fails. */
+  private storeRow(row: ActuatorRecord): Fault | undefined {
+    const { context, device } = this;
 
     // Some changes must survive a power cut, so they are flushed to disk: a trip, a run limit, a
     // button press, a switch during a partition (which can look like a press), and a run's start.
     const before = actuatorTable.get(context.replica, context.self, device.id);
     const mustFlush =
-      tripped !== before?.tripped ||
-      (limit.limitedUntil === undefined) !== (before?.limitedUntil === undefined) ||
+      row.tripped !== before?.tripped ||
+      (row.limitedUntil === undefined) !== (before?.limitedUntil === undefined) ||
       pressIn(row) !== pressIn(before) ||
-      switchedApart !== before?.switchedApart ||
-      (state === "on" && before?.state !== "on");
+      row.switchedApart !== before?.switchedApart ||
+      (row.state === "on" && before?.state !== "on");
+
     const stored = actuatorTable.set(context, device.id, row, mustFlush ? "durable" : "batched");
     // If the flush fails, fall back to an ordinary write.
     const result = stored.ok || !mustFlush ? stored : actuatorTable.set(context, device.id, row);
-    this.failure = result.ok
+    return result.ok
       ? undefined
       : deviceFault(diagnose("state-not-stored", { error: result.error.detail }));
-    if (result.ok) this.written = { fingerprint, atMs: nowMs };
   }
 
   private forecastNextChange(
@@ -374,6 +414,23 @@ export class ActuatorPublisher {
       writeReadings(this.context, `${sensor}.${index}`, [job, ...setpointIn(job.room)]);
     }
   }
+}
+
+/** Returns the part of a row that only a radiator valve or an air conditioner has. */
+function describeValve(control: ActuatorControl, { decision }: Checked): ActuatorRecord["valve"] {
+  if (!(control instanceof OwnValve)) return undefined;
+
+  // A "shift" corrects the setpoint for the room's thermometer. A device with coarse steps can
+  // round a small shift away, and then doesn't count as shifted.
+  const { status, shift, unit } = control;
+  const isAtTarget = status?.setpoint === decision.setpoint;
+  const isShifted = shift !== 0 && !isAtTarget ? 1 : undefined;
+  return { state: status?.state, setpoint: toHundredths(status?.setpoint), isShifted, unit };
+}
+
+/** Converts a setpoint into hundredths of a degree, which is how a row stores it. */
+function toHundredths(degC: number | undefined): number | undefined {
+  return degC && Math.round(degC * 100);
 }
 
 /**

@@ -68,14 +68,11 @@ export class Actuators {
     const known = inRoom.map((view) => `"${view.name}" (ID: ${view.actuator})`).join(", ");
     const roomName = this.context.use(roomsFeature).nameOf(room);
     if (first !== undefined) {
-      return err({
-        status: 409,
-        detail:
-          `More than one actuator in ${roomName} matches "${actuator}". Specify one by its ID: ` +
-          `${known}.`,
-      });
+      const values = { room: roomName, name: actuator, actuators: known };
+      return err(refusedWrite(409, refusal("actuator-ambiguous", values)));
     }
 
+    // An unknown ID is refused in plain English, because the dashboard has its own text for it.
     const detail =
       known === ""
         ? `${roomName} has no actuators. Add one on the Devices page.`
