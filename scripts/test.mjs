@@ -12,7 +12,7 @@
 // "node --test" starts a process for each file and has no order, which takes several times as long
 // for a whole suite. See testing/schedule.mjs.
 import { appendFileSync, readdirSync } from "node:fs";
-import { runJob } from "./testing/run-job.mjs";
+import { listRunningTests, runJob } from "./testing/run-job.mjs";
 import { jobsOf, schedule, TOUR } from "./testing/schedule.mjs";
 
 /** These suites run one file at a time. */
@@ -35,6 +35,8 @@ const SEPARATE_JOB_MS_MAX = 4 * 3_600_000;
 /** The end of the output has only the names of further failures. */
 const SUMMARIES_MAX = 10;
 const PROGRESS_MS = 15_000;
+/** The progress line names a test that has run for this long, because it may hang. */
+const LONG_TEST_MS = 20_000;
 
 /**
  * V8 is tuned for long runs with cores to spare. In a test, optimizing and collecting take over a
@@ -132,12 +134,16 @@ function printTimes() {
   row(process.uptime().toFixed(1), cpuS.toFixed(1), "the whole run");
 }
 
-console.log(`Running ${files.length} test files with Node.js ${process.versions.node} ...`);
-if (suite === undefined && !isVerbose) {
-  const printProgress = () =>
-    console.log(`  Still testing (${Math.round(process.uptime())} s) ...`);
-  setInterval(printProgress, PROGRESS_MS).unref();
+function printProgress() {
+  console.log(`  Still testing (${Math.round(process.uptime())} s) ...`);
+
+  for (const { title, ms } of listRunningTests()) {
+    if (ms >= LONG_TEST_MS) console.log(`    running for ${Math.round(ms / 1_000)} s: ${title}`);
+  }
 }
+
+console.log(`Running ${files.length} test files with Node.js ${process.versions.node} ...`);
+if (suite === undefined && !isVerbose) setInterval(printProgress, PROGRESS_MS).unref();
 if (isSeparate) for (const job of jobs) await run(job);
 else await schedule(jobs, run);
 

@@ -1,8 +1,9 @@
 // Reports one process: a line for each test that passed, and the whole error of each that failed.
-// The last line has the results as JSON, for run-job.mjs.
+// For run-job.mjs, a line announces each test that starts, and the last has the results as JSON.
 import { relative } from "node:path";
 import { processState } from "./process-time.mjs";
 
+export const STARTED = "#started ";
 export const RESULTS = "#results ";
 const MESSAGE_LINES_MAX = 12;
 const PLACES_MAX = 3;
@@ -21,16 +22,20 @@ function summaryOf(error) {
   ].map((line) => line.slice(0, LINE_CHARS_MAX));
 }
 
+const fileOf = (test) => relative("", test.file?.replace(/^file:\/\//, "") ?? "");
+const titleOf = (test) => `${test.name} in ${fileOf(test)}`;
+
 export default async function* report(events) {
   const results = { passed: 0, failed: [], skipped: [], fileMs: {} };
   for await (const { type, data } of events) {
     // Node.js reports an error that comes after its test has ended in this way.
     if (type === "test:diagnostic" && /^(Error|Warning):/.test(data.message))
       yield `${data.message}\n`;
+    if (type === "test:dequeue") yield `\n${STARTED}${JSON.stringify(titleOf(data))}\n`;
     if (type !== "test:pass" && type !== "test:fail") continue;
 
-    const file = relative("", data.file?.replace(/^file:\/\//, "") ?? "");
-    const title = `${data.name} in ${file}`;
+    const file = fileOf(data);
+    const title = titleOf(data);
     if (data.nesting === 0) {
       results.fileMs[file] = (results.fileMs[file] ?? 0) + data.details.duration_ms;
     }

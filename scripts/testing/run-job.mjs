@@ -4,7 +4,7 @@ import { setPriority } from "node:os";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { killAfter } from "./process-time.mjs";
-import { RESULTS } from "./reporter.mjs";
+import { RESULTS, STARTED } from "./reporter.mjs";
 
 const REPORTER = new URL("./reporter.mjs", import.meta.url).href;
 const LOAD_FILES = "scripts/testing/load-files.mjs";
@@ -12,6 +12,17 @@ const LOAD_FILES = "scripts/testing/load-files.mjs";
 const OUTPUT_MS_MAX = 2_000;
 /** The lines of output that explain why a process ended early. */
 const LAST_LINES = 12;
+
+/** The `title` and `startedMs` of the test that each running process has started last. */
+const currentTests = new Map();
+
+/** Returns the `title` of each test that is running now, and for how long it has run in `ms`. */
+export function listRunningTests() {
+  return [...currentTests.values()].map(({ title, startedMs }) => ({
+    title,
+    ms: performance.now() - startedMs,
+  }));
+}
 
 /**
  * Runs the files of a job in one process, and gives each line of its output to `print`. `flags` are
@@ -33,7 +44,10 @@ export async function runJob({ name, files, niceness = 0 }, { flags, limitMs, pr
   for (const input of [child.stdout, child.stderr]) {
     createInterface({ input }).on("line", (line) => {
       if (line.startsWith(RESULTS)) results = JSON.parse(line.slice(RESULTS.length));
-      else if (line !== "") {
+      else if (line.startsWith(STARTED)) {
+        const title = JSON.parse(line.slice(STARTED.length));
+        currentTests.set(child, { title, startedMs: performance.now() });
+      } else if (line !== "") {
         print(line);
         last = [...last, line.slice(0, 200)].slice(-LAST_LINES);
       }
@@ -43,6 +57,7 @@ export async function runJob({ name, files, niceness = 0 }, { flags, limitMs, pr
   const [code, signal] = await once(child, "exit");
   const wallS = (performance.now() - startedMs) / 1_000;
   await Promise.race([closed, sleep(OUTPUT_MS_MAX)]);
+  currentTests.delete(child);
 
   const { passed = 0, failed = [], skipped = [], cpuS = 0, fileMs = {} } = results ?? {};
   if (child.killed)
