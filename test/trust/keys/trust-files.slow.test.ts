@@ -1,55 +1,17 @@
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
-import {
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  symlinkSync,
-  writeFileSync,
-} from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import test, { type TestContext } from "node:test";
+import test from "node:test";
 import { promisify } from "node:util";
 import { loadOrMintCertificate } from "#trust/keys/certificate";
-import { createSecret, type Identity, loadOrCreateIdentity } from "#trust/keys/identity";
+import type { Identity } from "#trust/keys/identity";
 import { makeFolder } from "#trust/keys/make-folder";
-import { membershipPath, readMembership } from "#trust/members/membership-file";
 import { inRepository, WITH_TSX } from "../../support/repository.ts";
+import { folder, identityIn } from "./key-folder.ts";
 
 const MINT = inRepository("dist/app/mint-certificate.js");
 const STARTERS = 6;
-
-function folder(t: TestContext): string {
-  const made = mkdtempSync(join(tmpdir(), "watercooler-trust-"));
-  t.after(() => rmSync(made, { recursive: true, force: true }));
-  return made;
-}
-
-function identityIn(dir: string): Identity {
-  const identity = loadOrCreateIdentity(dir);
-  assert.ok(identity.ok, identity.ok ? "" : identity.error);
-  return identity.value;
-}
-
-test("a key is created once, is only readable by its owner, and is reused afterwards", (t) => {
-  const dir = folder(t);
-  const made = identityIn(dir);
-  assert.equal(identityIn(dir).id, made.id);
-  assert.equal(statSync(join(dir, "identity.pem")).mode & 0o777, 0o600);
-  assert.deepEqual(readdirSync(dir), ["identity.pem"]);
-});
-
-test("a secret that another process created meanwhile is kept and used", (t) => {
-  const path = join(folder(t), "key");
-  assert.equal(createSecret(path, "first"), "first");
-  assert.equal(createSecret(path, "second"), "first");
-  assert.equal(readFileSync(path, "utf8"), "first");
-  assert.deepEqual(readdirSync(join(path, "..")), ["key"]);
-});
 
 test("processes that first start at the same time end up with the same identity", async (t) => {
   const dir = folder(t);
@@ -68,24 +30,6 @@ test("processes that first start at the same time end up with the same identity"
   );
   assert.equal(new Set(runs.map(({ stdout }) => stdout.trim())).size, 1);
   assert.deepEqual(readdirSync(dir), ["identity.pem"]);
-});
-
-test("a damaged key is left untouched, and its error says what to do", (t) => {
-  const dir = folder(t);
-  const path = join(dir, "identity.pem");
-  for (const damaged of ["", "not a key", "-----BEGIN PRIVATE KEY-----\nAA"]) {
-    writeFileSync(path, damaged);
-    const identity = loadOrCreateIdentity(dir);
-    assert.ok(!identity.ok);
-    assert.match(identity.error, /^This Pi's key .+ is damaged .+\. Restore it from a backup, or/);
-    assert.ok(!identity.error.includes("\n"));
-    assert.equal(readFileSync(path, "utf8"), damaged);
-  }
-
-  writeFileSync(membershipPath(dir), '{"mesh": "did:key:zNobody"}');
-  const membership = readMembership(dir);
-  assert.ok(!membership.ok);
-  assert.match(membership.error, /is damaged\. Restore it from a backup, or delete it and join/);
 });
 
 test("a certificate is replaced if it is missing, damaged, unreadable or for another key", async (t) => {

@@ -1,0 +1,48 @@
+import assert from "node:assert/strict";
+import test, { type TestContext } from "node:test";
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { actuatorTable } from "#office/devices/actuators/tables";
+import { MemoryOffice } from "../../support/memory-office.ts";
+import { outcomeOf } from "../access/small-office.ts";
+
+const LIMITS = { min_run_time: "0s", min_off_time: "0s", max_run_time: "4h" };
+const HEATER = { name: "heater", kind: "heating", platform: "relay", pin: 17, ...LIMITS };
+
+async function labWithHeater(context: TestContext) {
+  const office = new MemoryOffice(context);
+  const lab = await office.add("lab-pi", "lab", `actuators: ${JSON.stringify([HEATER])}`);
+  await office.run(20 * SECOND_MS);
+  return { office, lab, heater: lab.device("heater") };
+}
+
+test("while a heater's Pi is offline, only a request to switch it on is refused", async (context) => {
+  const { office, lab } = await labWithHeater(context);
+  const desk = await office.add("desk-pi", "desk");
+  await office.run(20 * SECOND_MS);
+  await lab.stop();
+  await office.run(2 * MINUTE_MS);
+
+  const ask = (state: "on" | "off" | "auto") => outcomeOf(desk.switch("lab", "heater", { state }));
+  assert.deepEqual([await ask("on"), await ask("off"), await ask("auto")], [503, "ok", "ok"]);
+});
+
+test("a request to run a heater for longer than its maximum run time is refused", async (context) => {
+  const { lab } = await labWithHeater(context);
+  const ask = (state: "on" | "off", forMs: number) =>
+    outcomeOf(lab.switch("lab", "heater", { state, forMs }));
+
+  assert.equal(await ask("on", 4 * HOUR_MS + MINUTE_MS), 422);
+  assert.equal(await ask("on", 4 * HOUR_MS), "ok");
+  assert.equal(await ask("off", 5 * HOUR_MS), "ok");
+});
+
+test("the start of a heater's run is flushed to disk, so that a power cut can't hide it", async (context) => {
+  const { office, lab, heater } = await labWithHeater(context);
+  const writes = context.mock.method(actuatorTable, "set");
+  await lab.switch("lab", "heater", { state: "on" });
+  await office.run(2 * SECOND_MS);
+  assert.equal(heater.state, "on");
+
+  const start = writes.mock.calls.find(({ arguments: [, , row] }) => row?.state === "on");
+  assert.equal(start?.arguments[3], "durable");
+});
