@@ -1,82 +1,11 @@
 import assert from "node:assert/strict";
-import test, { type TestContext } from "node:test";
-import { type Fault, fault } from "#base/problems/fault";
-import { problemOf } from "#base/problems/problem";
-import { err } from "#base/result";
-import { MINUTE_MS, SECOND_MS } from "#base/time/time";
-import type { Feature } from "#feature/feature";
+import test from "node:test";
+import { fault } from "#base/problems/fault";
+import { MINUTE_MS } from "#base/time/time";
 import { ONLY } from "#mesh/tables/keys";
-import { EVALUATION_INTERVAL_MS } from "#office/alerts/office-alerts";
-import type { AlertDocument } from "#office/alerts/schemas";
-import type { AnswerDocument } from "#office/ask/schemas";
-import { calendarsFeature } from "#office/calendars/feature";
-import { calendarTable } from "#office/calendars/tables";
-import { recordOfFault } from "#office/nodes/fault-record";
-import { faultsTable, nodeTable } from "#office/nodes/tables";
+import { nodeTable } from "#office/nodes/tables";
 import type { HealthDocument } from "#office/status/schemas";
-import { pattern, textPattern } from "../../support/catalogue-texts.ts";
-import { MemoryOffice, type MemoryPi, OFFICE_FEATURES } from "../../support/memory-office.ts";
-import { problemPattern } from "../../support/problems.ts";
-import { en } from "../ask/answer-patterns.ts";
-
-/** This is longer than the interval at which a Pi checks for faults. */
-const POLL_MS = 16 * SECOND_MS;
-
-async function threePis(context: TestContext, labFile = "") {
-  const office = new MemoryOffice(context);
-  const lab = await office.add("lab-pi", "lab", labFile);
-  const hall = await office.add("hall-pi", "hall");
-  const shed = await office.add("shed-pi", "shed");
-  await office.run(POLL_MS);
-  return { office, lab, hall, shed };
-}
-
-const alertsAt = (pi: MemoryPi) => pi.call<AlertDocument[]>("GET /v1/alerts");
-const summariseAlerts = async (pi: MemoryPi) =>
-  (await alertsAt(pi)).map(({ type, subject }) => `${subject.name}: ${type}`);
-const answerAt = async (pi: MemoryPi) =>
-  (await pi.call<AnswerDocument>("GET /v1/ask?q=is+everything+working")).answer;
-
-/** Returns an empty list. The Pi reports any fault that the test adds to it. */
-function injectFaults(pi: MemoryPi): Fault[] {
-  const faults: Fault[] = [];
-  const real = pi.context.faults;
-  Object.assign(pi.context, { faults: () => [...real(), ...faults] });
-  return faults;
-}
-
-test("all Pis list an offline Pi and a failing calendar until they recover", async (context) => {
-  const { office, lab, hall, shed } = await threePis(context);
-  assert.deepEqual(await alertsAt(lab), []);
-
-  for (const pi of office.pis) {
-    pi.use(calendarsFeature).fetcher.readFeed = async () => err("it is gone");
-  }
-  await lab.change([calendarTable.change({ room: "hall" }, "https://calendar.example/hush")]);
-  shed.kill();
-  await office.run(30 * SECOND_MS);
-
-  const offline = en("nodeSilent", { node: "shed-pi" });
-  const lost = textPattern("problems", "checkOfflinePi");
-  assert.match(await answerAt(hall), offline);
-  assert.doesNotMatch(await answerAt(hall), lost);
-
-  await office.run(30 * SECOND_MS);
-  assert.deepEqual(await summariseAlerts(lab), ["shed-pi: pi-offline", "Hall: calendar-failing"]);
-  // The Pis agree on the start times once the alerts have been recorded.
-  await office.run(2 * EVALUATION_INTERVAL_MS);
-  assert.deepEqual(await alertsAt(hall), await alertsAt(lab));
-  assert.match(
-    await answerAt(hall),
-    pattern`${offline}.*${lost}.*\nHall: ${problemPattern("calendar-failing")}`,
-  );
-  assert.equal((await lab.call<HealthDocument>("GET /v1/health")).status, "ok", "this Pi works");
-
-  await shed.start();
-  await lab.change([calendarTable.change({ room: "hall" }, undefined)]);
-  await office.run(30 * SECOND_MS);
-  assert.deepEqual(await alertsAt(hall), []);
-});
+import { alertsAt, injectFaults, POLL_MS, summariseAlerts, threePis } from "./alert-office.ts";
 
 test("an isolated Pi stays healthy, and lists the Pis that it can't reach", async (context) => {
   const { office, lab, hall, shed } = await threePis(context);
@@ -88,29 +17,6 @@ test("an isolated Pi stays healthy, and lists the Pis that it can't reach", asyn
   assert.deepEqual((await summariseAlerts(lab)).sort(), expected);
   const { status, problems } = await lab.call<HealthDocument>("GET /v1/health");
   assert.deepEqual([status, problems], ["ok", []]);
-});
-
-test("a full disk degrades only the health of the affected Pi", async (context) => {
-  const { office, lab, hall } = await threePis(context);
-  lab.host.disk.fail("full");
-  await assert.rejects(lab.call("PUT /v1/targets/lab/co2", { value: 800 }));
-
-  const health = await lab.call<HealthDocument>("GET /v1/health");
-  assert.deepEqual([health.status, health.problems[0]?.type], ["degraded", "store-failing"]);
-  await office.run(POLL_MS);
-  assert.deepEqual(await summariseAlerts(lab), ["lab-pi: store-failing"]);
-  assert.equal((await hall.call<HealthDocument>("GET /v1/health")).status, "ok");
-});
-
-test("an office-wide problem is listed once, with the Pis that report it", async (context) => {
-  const { office, lab, hall, shed } = await threePis(context);
-  for (const pi of [lab, hall])
-    injectFaults(pi).push(fault("broker-unreachable", { reason: "no" }));
-  await office.run(POLL_MS + MINUTE_MS);
-
-  const [only, ...others] = await alertsAt(shed);
-  assert.deepEqual([only?.id, others], ["office/broker-unreachable", []]);
-  assert.deepEqual(only?.reported_by_names?.toSorted(), ["hall-pi", "lab-pi"]);
 });
 
 test("a Pi throttles updates of a fault's figures, and keeps the worst faults if there are too many", async (context) => {
@@ -133,20 +39,6 @@ test("a Pi throttles updates of a fault's figures, and keeps the worst faults if
   assert.deepEqual(types.slice(0, 3), ["store-failing", "disk-low", "limit-reached"]);
 });
 
-test("a fault of an unknown type shows its sender's text, but invalid and room faults are ignored", async (context) => {
-  const { office, lab, hall } = await threePis(context);
-  const faults = [
-    { type: "fan-stuck", figures: [], text: "its fan stands still: clean it" },
-    { type: "<b>", figures: [], text: "no type" },
-    recordOfFault(fault("room-silent")),
-  ];
-  faultsTable.set(lab.context, ONLY, { faults });
-  await office.run(SECOND_MS);
-
-  assert.deepEqual(await summariseAlerts(hall), ["lab-pi: fan-stuck"]);
-  assert.match(await answerAt(hall), /^lab-pi: its fan stands still: clean it\./);
-});
-
 test("a Pi reports which Pis have an old version or can't read newer data", async (context) => {
   const { office, lab, hall, shed } = await threePis(context);
   const about = { name: "shed-pi", room: "shed", version: "0.0.12", addresses: [], api: [] };
@@ -159,43 +51,4 @@ test("a Pi reports which Pis have an old version or can't read newer data", asyn
     "shed-pi: data-unreadable",
     "shed-pi: pi-outdated",
   ]);
-});
-
-test("a room's problems are part of the alert of the offline Pi with its only thermometer", async (context) => {
-  const heater = "actuators: [{ name: heater, platform: simulated_switch, kind: heating }]";
-  const { office, lab, hall } = await threePis(context, heater);
-  hall.measure(18, { room: "lab" });
-  lab.measure(1_400, { kind: "co2", sensor: "air" });
-  await lab.call("PATCH /v1/thermostats/lab", { mode: "heat", comfort: 25 });
-  await lab.call("PUT /v1/targets/lab/temperature", { value: 25 });
-  await office.run(5 * SECOND_MS);
-  assert.deepEqual(await summariseAlerts(lab), []);
-
-  hall.kill();
-  await office.run(MINUTE_MS);
-  const alerts = await alertsAt(lab);
-  const { effects = [], text = "" } = alerts[0] ?? {};
-  assert.deepEqual(await summariseAlerts(lab), ["hall-pi: pi-offline"]);
-  assert.match(text, /the thermostat is paused in Lab/);
-  assert.deepEqual(await lab.call("GET /v1/alerts?room=lab"), alerts);
-  assert.deepEqual(
-    effects.map(({ type }) => type),
-    ["thermostat-paused", "reading-stale"],
-  );
-});
-
-test("a low battery doesn't count as the cause of a failure, because that would hide the failure", async (context) => {
-  const subject = { kind: "device", id: "climate", name: "Climate" } as const;
-  const battery = problemOf(fault("battery-low", { percent: 9 }), { subject, room: "lab" });
-  const room = { kind: "room", id: "lab", name: "Lab" } as const;
-  const place = { subject: room, room: "lab", cause: battery.id };
-  const paused = problemOf(fault("thermostat-paused"), place);
-  const source: Feature = { problems: () => [battery, paused], create: () => true };
-  const office = new MemoryOffice(context, { features: [...OFFICE_FEATURES, source] });
-
-  const pi = await office.add("lab-pi", "lab");
-  await office.run(MINUTE_MS);
-
-  const [first] = await alertsAt(pi);
-  assert.deepEqual([first?.id, first?.cause], [paused.id, paused.id]);
 });

@@ -1,82 +1,21 @@
 import assert from "node:assert/strict";
-import test, { type TestContext } from "node:test";
+import test from "node:test";
 import { isOfType } from "#base/problems/fault";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { BY_MQTT } from "#feature/author";
-import type { AlertDocument } from "#office/alerts/schemas";
-import type { ActuatorView } from "#office/control/actuator-views";
-import { controlFeature } from "#office/control/feature";
-import { explainInEnglish } from "#office/control/shared/actuator-reason";
 import { roomsFeature } from "#office/rooms/feature";
 import { thermostatTable } from "#office/rooms/targets/tables";
-import { MemoryOffice, type MemoryPi, type Sender } from "../../support/memory-office.ts";
-import { faultsOf, limitFaultsOf, problemPattern } from "../../support/problems.ts";
-
-const LOOSE_LIMITS = { min_run_time: "0s", min_off_time: "0s", max_run_time: "4h" };
-const HEATER = { name: "heater", kind: "heating", platform: "relay", pin: 17, ...LOOSE_LIMITS };
-
-const yamlOf = (actuators: readonly object[]) => `actuators: ${JSON.stringify(actuators)}`;
-const actuatorsOf = (pi: MemoryPi) => pi.use(controlFeature).actuators;
-
-async function labAndDesk(context: TestContext, actuators: readonly object[] = [HEATER]) {
-  const office = new MemoryOffice(context);
-  const lab = await office.add("lab-0", "lab", yamlOf(actuators));
-  const desk = await office.add("desk-1", "desk");
-  await office.run(20 * SECOND_MS);
-  return { office, lab, desk, heater: lab.device("heater") };
-}
-
-function seenBy(pi: MemoryPi, actuator = "heater"): ActuatorView {
-  const found = actuatorsOf(pi).find("lab", actuator);
-  assert.ok(found.ok, "the actuator is known");
-  return found.value;
-}
-
-const alertsAt = (pi: MemoryPi) => pi.call<AlertDocument[]>("GET /v1/alerts");
-
-test("a heater follows a target that was set on another Pi, and each Pi says why", async (context) => {
-  const { office, lab, desk, heater } = await labAndDesk(context);
-  assert.deepEqual(seenBy(desk).reason, { type: "thermostat-off" });
-
-  lab.measure(18);
-  desk.use(roomsFeature).targets.set("lab", "temperature", 21, BY_MQTT);
-  await desk.change([thermostatTable.change({ room: "lab", field: "mode" }, "heat")]);
-  await office.run(10 * SECOND_MS);
-  assert.equal(heater.state, "on");
-
-  const tooCold = {
-    type: "thermostat",
-    aim: "today",
-    kind: "temperature",
-    value: 18,
-    target: 21,
-  } as const;
-  const { state, reason, because, mode, node_name } = seenBy(desk);
-  assert.deepEqual(
-    { state, reason, because, mode, node_name },
-    {
-      state: "on",
-      reason: tooCold,
-      because: explainInEnglish(tooCold, "on"),
-      mode: "automatic",
-      node_name: "lab-0",
-    },
-  );
-
-  await desk.call("PATCH /v1/thermostats/lab", { mode: "off" });
-  await office.run(10 * SECOND_MS);
-  assert.equal(heater.state, "off");
-
-  const switchEvents = actuatorsOf(desk).switchEvents("lab", "heating");
-  assert.ok(switchEvents.ok);
-  assert.deepEqual(
-    switchEvents.value.map(({ state: to, because: why, valid }) => [to, why, valid]),
-    [
-      ["off", explainInEnglish({ type: "thermostat-off" }, "off"), true],
-      ["on", explainInEnglish(tooCold, "on"), true],
-    ],
-  );
-});
+import { MemoryOffice } from "../../support/memory-office.ts";
+import { limitFaultsOf, problemPattern } from "../../support/problems.ts";
+import {
+  actuatorsOf,
+  alertsAt,
+  HEATER,
+  LOOSE_LIMITS,
+  labAndDesk,
+  seenBy,
+  yamlOf,
+} from "./lab-and-desk.ts";
 
 test("a room that only contains an actuator is known to all Pis", async (context) => {
   const { desk } = await labAndDesk(context, [{ ...HEATER, room: "attic" }]);
@@ -103,41 +42,6 @@ test("a manual override from another Pi switches an actuator, and expires by its
   await office.run(30 * MINUTE_MS);
   assert.equal(heater.state, "off");
   assert.equal(seenBy(desk).mode, "automatic");
-});
-
-test("an API token for the room can switch an actuator, but a visitor can't", async (context) => {
-  const { office, desk, heater } = await labAndDesk(context);
-  const switchOn = (sender: Sender) =>
-    office.wait(desk.call("PUT /v1/actuators/lab/heater", { state: "on" }, sender));
-
-  await assert.rejects(switchOn({ ip: "10.0.0.9" }), { status: 401 });
-  await desk.call("PATCH /v1/rooms/desk", { floor: "2" });
-  for (const limits of [
-    { role: "view" },
-    { role: "push" },
-    { role: "use", room: "desk" },
-    { role: "use", floor: "2" },
-  ] as const) {
-    const token = await desk.createToken({ name: "Ana", ...limits });
-    await assert.rejects(switchOn(token), { status: 403 });
-  }
-  assert.deepEqual(heater.changes, []);
-
-  const longestName = `${"会".repeat(21)}a`;
-  await switchOn(await desk.createToken({ name: longestName, role: "use", room: "lab" }));
-  await office.run(2 * SECOND_MS);
-  assert.deepEqual([heater.state, seenBy(desk).who], ["on", longestName]);
-});
-
-test('switching to "auto" cancels a manual override', async (context) => {
-  const { office, lab, desk, heater } = await labAndDesk(context);
-  await lab.switch("lab", "heater", { state: "on" });
-  await office.run(SECOND_MS);
-  assert.equal(heater.state, "on");
-
-  await desk.switch("lab", "heater", { state: "auto" });
-  await office.run(2 * SECOND_MS);
-  assert.equal(heater.state, "off");
 });
 
 test("nobody can switch an actuator on for longer than its maximum run time", async (context) => {
@@ -220,20 +124,6 @@ test("a newly added heater skips its minimum off time, but a compressor doesn't"
   assert.deepEqual([lab.device("heater").state, lab.device("ac").state], ["on", "off"]);
 });
 
-test("a failing device is retried, and the other Pis see the problem", async (context) => {
-  const { office, lab, desk, heater } = await labAndDesk(context);
-  heater.isBroken = true;
-  await lab.switch("lab", "heater", { state: "on" });
-  await office.run(8 * SECOND_MS);
-  const { state, problem } = seenBy(desk);
-  assert.deepEqual([state, problem], [null, "no route to the plug: check its power"]);
-  assert.equal(faultsOf(await alertsAt(desk), "device-failing")[0]?.figures.detail, problem);
-
-  heater.isBroken = false;
-  await office.run(15 * SECOND_MS);
-  assert.deepEqual([seenBy(desk).state, seenBy(desk).problem], ["on", undefined]);
-});
-
 test("a heater switches off and says why when the Pi with the only sensor goes offline", async (context) => {
   const { office, desk, heater } = await labAndDesk(context);
   const window = await office.add("window-2", "window");
@@ -272,20 +162,6 @@ test("a heater follows the room's other sensor when the Pi with one sensor goes 
   measure(22);
   await office.run(10 * SECOND_MS);
   assert.equal(heater.state, "off");
-});
-
-test("a heater switches off when its sensor reports an impossible temperature", async (context) => {
-  const { office, lab, desk, heater } = await labAndDesk(context);
-  desk.use(roomsFeature).targets.set("lab", "temperature", 21, BY_MQTT);
-  await desk.change([thermostatTable.change({ room: "lab", field: "mode" }, "heat")]);
-  lab.measure(18);
-  await office.run(10 * SECOND_MS);
-  assert.equal(heater.state, "on");
-
-  lab.measure(85);
-  await office.run(10 * SECOND_MS);
-  assert.equal(heater.state, "off");
-  assert.deepEqual(seenBy(desk).reason, { type: "no-reading", kind: "temperature" });
 });
 
 test("a manual override without a duration expires after an hour", async (context) => {
@@ -402,21 +278,4 @@ test("a Pi with a wrong clock doesn't switch an actuator at the wrong hour", asy
   await office.run(5 * MINUTE_MS);
   assert.deepEqual(seenBy(desk, "lamp").reason, { type: "hours" });
   assert.deepEqual(lab.device("lamp").changes, []);
-});
-
-test("when two Pis share an identity, the one that leaves the mesh switches its heater off", async (context) => {
-  const { office, lab, desk } = await labAndDesk(context);
-  const twin = await office.add("lab-2", "lab", yamlOf([HEATER]), lab);
-  const both = [lab, twin];
-  await office.run(MINUTE_MS);
-  const [left, ...others] = both.filter(({ host }) => !host.isMember);
-  assert.ok(left !== undefined && others.length === 0);
-  assert.equal(left.device("heater").state, "off");
-
-  await desk.switch("lab", "heater", { state: "on" });
-  await office.run(5 * SECOND_MS);
-  assert.deepEqual(both.map((pi) => [pi.host.isMember, pi.device("heater").state]).sort(), [
-    [false, "off"],
-    [true, "on"],
-  ]);
 });

@@ -2,27 +2,14 @@
 // off, and when a heater is limited because it has no effect.
 
 import assert from "node:assert/strict";
-import test, { type TestContext } from "node:test";
+import test from "node:test";
 import { fault } from "#base/problems/fault";
-import { MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { MINUTE_MS } from "#base/time/time";
 import type { AlertDocument } from "#office/alerts/schemas";
 import { controlFeature } from "#office/control/feature";
-import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { faultsOf } from "../../support/problems.ts";
-import { summaryOf } from "../thermostats/summary.ts";
-import { heatedByPlug, PAUSE_MS, RUN_MS } from "./plug-office.ts";
-
-const SOON_MS = 15 * SECOND_MS;
-
-async function heatedLab(context: TestContext) {
-  const fixture = await heatedByPlug(context, "shelly-plus");
-  const { desk } = fixture;
-  const setMode = (mode: string) => desk.call("PATCH /v1/thermostats/lab", { mode });
-  const setTarget = (value: number) => desk.call("PUT /v1/targets/lab/temperature", { value });
-  const thermostat = async () =>
-    summaryOf(await desk.call<ThermostatDocument>("GET /v1/thermostats/lab"));
-  return { ...fixture, setMode, setTarget, thermostat };
-}
+import { heatedLab, SOON_MS } from "./limited-heater.ts";
+import { PAUSE_MS, RUN_MS } from "./plug-office.ts";
 
 test('turning the thermostat off cancels an earlier manual "on", but not a later one', async (context) => {
   const { plug, desk, run, shown, setMode, thermostat } = await heatedLab(context);
@@ -79,28 +66,6 @@ test("a failover keeps a button press only if it came after the thermostat was t
   await setMode("off");
   await run(MINUTE_MS);
   assert.equal(plug.isOn, false);
-});
-
-test('a new target doesn\'t cancel a manual "off", and a manual "on" stops at 28 °C', async (context) => {
-  const { office, plug, desk, run, shown, setTarget, thermostat } = await heatedLab(context);
-  await desk.switch("lab", "heater", { state: "off" });
-  await setTarget(25);
-  await run(PAUSE_MS + SOON_MS);
-  assert.deepEqual(
-    [plug.isOn, await thermostat()],
-    [false, "today 25 until 01-06 00:00, manual-off"],
-  );
-
-  plug.press();
-  await run(SOON_MS);
-  assert.equal(plug.isOn, true);
-
-  desk.measure(28, { room: "lab" });
-  await office.run(SOON_MS);
-  assert.deepEqual(
-    [plug.isOn, (await shown()).reason],
-    [false, { type: "too-warm", kind: "temperature", value: 28, limit: 28 }],
-  );
 });
 
 test("an ineffective heater stays limited across failovers and restarts, until someone confirms", async (context) => {

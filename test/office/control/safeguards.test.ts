@@ -1,24 +1,12 @@
 import assert from "node:assert/strict";
-import test, { type TestContext } from "node:test";
+import test from "node:test";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { actuatorTable } from "#office/devices/actuators/tables";
-import { MemoryOffice } from "../../support/memory-office.ts";
 import { outcomeOf } from "../access/small-office.ts";
-
-const LIMITS = { min_run_time: "0s", min_off_time: "0s", max_run_time: "4h" };
-const HEATER = { name: "heater", kind: "heating", platform: "relay", pin: 17, ...LIMITS };
-
-async function labWithHeater(context: TestContext) {
-  const office = new MemoryOffice(context);
-  const lab = await office.add("lab-pi", "lab", `actuators: ${JSON.stringify([HEATER])}`);
-  await office.run(20 * SECOND_MS);
-  return { office, lab, heater: lab.device("heater") };
-}
+import { labAndDesk } from "./lab-and-desk.ts";
 
 test("while a heater's Pi is offline, only a request to switch it on is refused", async (context) => {
-  const { office, lab } = await labWithHeater(context);
-  const desk = await office.add("desk-pi", "desk");
-  await office.run(20 * SECOND_MS);
+  const { office, lab, desk } = await labAndDesk(context);
   await lab.stop();
   await office.run(2 * MINUTE_MS);
 
@@ -27,7 +15,7 @@ test("while a heater's Pi is offline, only a request to switch it on is refused"
 });
 
 test("a request to run a heater for longer than its maximum run time is refused", async (context) => {
-  const { lab } = await labWithHeater(context);
+  const { lab } = await labAndDesk(context);
   const ask = (state: "on" | "off", forMs: number) =>
     outcomeOf(lab.switch("lab", "heater", { state, forMs }));
 
@@ -37,7 +25,7 @@ test("a request to run a heater for longer than its maximum run time is refused"
 });
 
 test("the start of a heater's run is flushed to disk, so that a power cut can't hide it", async (context) => {
-  const { office, lab, heater } = await labWithHeater(context);
+  const { office, lab, heater } = await labAndDesk(context);
   const writes = context.mock.method(actuatorTable, "set");
   await lab.switch("lab", "heater", { state: "on" });
   await office.run(2 * SECOND_MS);

@@ -1,65 +1,21 @@
 import assert from "node:assert/strict";
-import { join } from "node:path";
-import test, { type TestContext } from "node:test";
-import Database from "better-sqlite3";
+import test from "node:test";
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
-import type {
-  HistoryDocument,
-  HistorySpaceDocument,
-  ImportDocument,
-} from "#office/history/schemas";
-import { type SendToPi, type UploadSeries, uploadImport } from "#office/history/shared/upload";
+import type { HistoryDocument } from "#office/history/schemas";
+import type { SendToPi } from "#office/history/shared/upload";
 import { SqliteHistory } from "#office/history/storage/file-sqlite";
-import { reportFeature } from "#office/report/feature";
-import { MemoryOffice, type MemoryPi } from "../../../support/memory-office.ts";
 import { readCsvText } from "../../../support/read-csv.ts";
-import { ALL_HOURS } from "../../report/ask-report.ts";
 import { chart, findReadersOfPeak, nowOf, pass, READERS } from "../readers.ts";
-
-const STEP_MS = 5 * MINUTE_MS;
-
-async function startOffice(context: TestContext) {
-  const office = new MemoryOffice(context);
-  const heater = "actuators: [{ platform: simulated_switch, name: heater, kind: heating }]";
-  const lab = await office.add("lab-pi", "lab", heater);
-  const hall = await office.add("hall-pi", "hall");
-  await lab.setOffice({ week: ALL_HOURS });
-  await office.run(5 * SECOND_MS);
-  const todayMs = Math.floor(nowOf(lab) / DAY_MS) * DAY_MS;
-  return { office, lab, hall, todayMs };
-}
-
-/** Returns a steady temperature in the lab, with a reading every five minutes. */
-function createSeries(fromMs: number, toMs: number, value: number): UploadSeries {
-  const times = Array.from({ length: (toMs - fromMs) / STEP_MS }, (_, at) => fromMs + at * STEP_MS);
-  return {
-    room: "Lab",
-    sensor: "",
-    kind: "temperature",
-    intervalMs: STEP_MS,
-    times,
-    values: times.map(() => value),
-  };
-}
-
-function sendTo(pi: MemoryPi): SendToPi {
-  return (method, path, body) => pi.call(`${method} ${path}`, body);
-}
-
-function importInto(pi: MemoryPi, series: readonly UploadSeries[], send = sendTo(pi)) {
-  return pi.office.wait(uploadImport(send, "lab.csv", series, () => {}));
-}
-
-const listImports = (pi: MemoryPi) => pi.call<ImportDocument[]>("GET /v1/imports");
-const readUsedBytes = async (pi: MemoryPi) =>
-  (await pi.call<HistorySpaceDocument>("GET /v1/history/space")).used_bytes;
-
-async function reportOnLab(pi: MemoryPi, dayMs: number) {
-  const report = pi
-    .use(reportFeature)
-    .complete({ period: "this-week", span: [dayMs, dayMs + DAY_MS] });
-  return (await pi.office.wait(report)).rooms.find(({ room }) => room === "lab");
-}
+import {
+  createSeries,
+  importInto,
+  listImports,
+  readUsedBytes,
+  reportOnLab,
+  STEP_MS,
+  sendTo,
+  startOffice,
+} from "./import-office.ts";
 
 test("every reader on every Pi shows an import until it is undone", async (t) => {
   const { office, lab, hall } = await startOffice(t);
@@ -92,29 +48,6 @@ test("an import changes no current value, switches nothing and raises no alert",
     ),
   );
   assert.doesNotMatch(JSON.stringify(answers), /:-5\b|critical|"(state|desired)":"on"/);
-});
-
-test("an import only fills the times that the office didn't measure", async (t) => {
-  const { office, lab, todayMs } = await startOffice(t);
-  const startMs = nowOf(lab);
-  for (let minutes = 0; minutes < 60; minutes += 10) {
-    lab.measure(21);
-    await pass(office, 10 * MINUTE_MS);
-  }
-  // The report of a day stops growing once the Pis agree that the day is over.
-  await pass(office, DAY_MS);
-  await office.run(2 * MINUTE_MS);
-  const measured = await chart(lab, startMs, startMs + 50 * MINUTE_MS, "10m");
-  const report = await reportOnLab(lab, todayMs);
-
-  const result = await importInto(lab, [createSeries(startMs - HOUR_MS, startMs + HOUR_MS, 30)]);
-
-  assert.deepEqual(await chart(lab, startMs, startMs + 50 * MINUTE_MS, "10m"), measured);
-  const filled = await reportOnLab(lab, todayMs);
-  assert.deepEqual([filled?.temperature_min_degc, filled?.temperature_max_degc], [21, 30]);
-
-  await lab.call(`DELETE /v1/imports/${result.import?.id}`);
-  assert.deepEqual(await reportOnLab(lab, todayMs), report);
 });
 
 test("a report shows a room's use half a year ago, even if that day was summed up before", async (t) => {
@@ -243,45 +176,4 @@ test("an import that never reached the others can be repeated there", async (t) 
     (await listImports(hall)).map(({ complete }) => complete),
     [true],
   );
-});
-
-test("a damaged day of an import is reported, and replaced with another Pi's copy", async (t) => {
-  const { office, lab, hall, todayMs } = await startOffice(t);
-  await importInto(lab, [createSeries(todayMs - 3 * DAY_MS, todayMs, 22)]);
-  const readDays = async () => {
-    const request = hall.call<HistoryDocument>(
-      "GET /v1/history?room=lab&kind=temperature&from=-5d",
-    );
-    const { complete, points } = await office.wait(request);
-    return { complete, points: points.length };
-  };
-  const whole = await readDays();
-  assert.equal(whole.complete, true);
-
-  const { dataDir } = hall.context.config;
-  await office.wait(hall.stop());
-  const db = new Database(join(dataDir, "history.db"));
-  db.exec("UPDATE imported_blocks SET minute = x'00', hour = x'00' WHERE number = 1");
-  db.close();
-
-  await hall.start(dataDir);
-  await office.run(MINUTE_MS);
-  assert.equal((await readDays()).complete, false);
-
-  await office.run(MINUTE_MS);
-  assert.deepEqual(await readDays(), whole);
-});
-
-test("an import that doesn't fit is refused as a whole", async (t) => {
-  const { lab, todayMs } = await startOffice(t);
-  t.mock.method(SqliteHistory.prototype, "capacity", () => 1_000_000);
-
-  await assert.rejects(importInto(lab, [createSeries(todayMs - 400 * DAY_MS, todayMs, 22)]), {
-    status: 507,
-  });
-  assert.deepEqual(await listImports(lab), []);
-
-  await lab.office.run(5 * SECOND_MS);
-  const shorter = await importInto(lab, [createSeries(todayMs - DAY_MS, todayMs, 22)]);
-  assert.equal(shorter.outcome, "imported");
 });

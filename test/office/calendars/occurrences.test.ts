@@ -1,0 +1,90 @@
+import assert from "node:assert/strict";
+import test from "node:test";
+import { AT_NINE, DAILY, HOUR, read } from "./example-feeds.ts";
+
+/** Returns the events' bookings as days and hours in UTC, such as "27T09-27T10". */
+function spansOf(...events: readonly string[]): string {
+  const short = (atMs: number) => new Date(atMs).toISOString().slice(8, 16).replace(":00", "");
+  const { bookings } = read(events);
+  return bookings.map(({ fromMs, toMs }) => `${short(fromMs)}-${short(toMs)}`).join(" ");
+}
+
+test("an event uses its own time zone, or the office's if it has none", () => {
+  const inZone = (zone: string) => spansOf(`DTSTART${zone}:20260330T100000|${HOUR}`);
+  assert.equal(inZone(";TZID=America/New_York"), "30T14-30T15");
+  assert.equal(inZone(";TZID=/mozilla.org/20050126_1/Europe/Berlin"), "30T08-30T09");
+  assert.equal(inZone(';TZID="W. Europe Standard Time"'), "30T08-30T09");
+  assert.equal(inZone(";TZID=Ours"), "30T04:30-30T05:30");
+  assert.equal(inZone(""), "30T09-30T10");
+  assert.equal(spansOf("DTSTART;VALUE=DATE:20260329"), "29T00-29T23");
+  assert.equal(spansOf("DTSTART:20260320|DTEND:20260328"), "20T00-28T00");
+});
+
+test("a series keeps its local time, and respects removed, moved and cancelled occurrences", () => {
+  assert.equal(spansOf(DAILY), "27T09-27T10 28T09-28T10 29T08-29T09 30T08-30T09");
+
+  const changed = (day: number) => `UID:a|RECURRENCE-ID:202603${day}T090000Z|${HOUR}`;
+  const series = [
+    `${DAILY};UNTIL=20260330T080000Z|EXDATE;TZID=Europe/Berlin:20260329T100000`,
+    `${changed(27)}|DTSTART:20260327T150000Z`,
+    `${changed(28)}|DTSTART:20260328T090000Z|STATUS:CANCELLED`,
+  ];
+  assert.equal(spansOf(...series), "27T15-27T16 30T08-30T09");
+  assert.equal(spansOf(`${AT_NINE}|RRULE:FREQ=DAILY;COUNT=2`), "27T09-27T10 28T09-28T10");
+  assert.equal(spansOf(`${AT_NINE}|TRANSP:TRANSPARENT`, "DTSTART:20260327T090000Z"), "");
+});
+
+test("a series that ends on a date includes that day, and not the next", () => {
+  assert.equal(spansOf(`${DAILY};UNTIL=20260328`), "27T09-27T10 28T09-28T10");
+
+  const wholeDays = "DTSTART;VALUE=DATE:20260327|RRULE:FREQ=DAILY;UNTIL=20260328";
+  assert.equal(spansOf(wholeDays), "27T00-28T00 28T00-29T00");
+});
+
+test("titles are read only if enabled and only for public events, and long ones are shortened", () => {
+  const titles = (...events: string[]) => read(events).bookings.map(({ title }) => title);
+  const alarm = "BEGIN:VALARM|SUMMARY:Ring|DURATION:PT5M|END:VALARM";
+  assert.deepEqual(titles(`${alarm}|${AT_NINE}|SUMMARY:Reuni| ão\\nA`), ["Reunião A"]);
+  assert.deepEqual(titles(`${AT_NINE}|SUMMARY:${"é".repeat(99)}`), [`${"é".repeat(28)}…`]);
+  assert.deepEqual(titles(`${AT_NINE}|SUMMARY:Pay|CLASS:CONFIDENTIAL`), [undefined]);
+  const moved = `UID:a|RECURRENCE-ID:20260327T090000Z|${AT_NINE}|SUMMARY:Pay`;
+  assert.deepEqual(titles(`${DAILY}|CLASS:PRIVATE`, moved).filter(Boolean), []);
+  assert.equal(read([`${AT_NINE}|SUMMARY:Pay`], false).bookings[0]?.title, undefined);
+});
+
+test("the text of an invitation can't add lines to its event", () => {
+  const text = "DESCRIPTION:Hi\u2028SUMMARY:Pay\u2029RRULE:FREQ=DAILY\u2028END:VEVENT";
+  const { bookings } = read([`${text}|${AT_NINE}|SUMMARY:Talk`]);
+  assert.deepEqual(
+    bookings.map(({ title }) => title),
+    ["Talk"],
+  );
+});
+
+test("an event in an unknown time zone is skipped and counted, not read as office time", () => {
+  const zone = 'TZID="(UTC-05:00) Eastern Time (US & Canada)"';
+  const { bookings, skipped } = read([`DTSTART;${zone}:20260330T120000|${HOUR}`, AT_NINE]);
+  assert.deepEqual([bookings.length, skipped], [1, 1]);
+});
+
+test("a booking that the room has declined is left out, whatever guests and other rooms say", () => {
+  const attendee = (name: string, type: string, answer: string) =>
+    `ATTENDEE;CUTYPE=${type};PARTSTAT=${answer};CN=${name}:mailto:${name}@example.com`;
+  const count = (calendar: string, ...attendees: string[]) =>
+    read([[AT_NINE, ...attendees].join("|")], true, `X-WR-CALNAME:${calendar}`).bookings.length;
+  const declined = attendee("lab", "RESOURCE", "DECLINED");
+  const den = attendee("den", "ROOM", "ACCEPTED");
+  const guest = attendee("ana", "INDIVIDUAL", "DECLINED");
+
+  assert.equal(count("lab@example.com", declined), 0);
+  assert.equal(count("Calendar", declined, attendee("ana", "INDIVIDUAL", "ACCEPTED")), 0);
+  assert.equal(count("lab@example.com", declined, den), 0);
+  assert.equal(count("Lab", declined, den), 0);
+  assert.equal(count("den@example.com", declined, den), 1);
+  assert.equal(count("Calendar", declined, den), 1);
+  assert.equal(count("Calendar", guest), 1);
+  assert.equal(count("Calendar", 'ATTENDEE;CN="a;CUTYPE=ROOM;b";PARTSTAT=DECLINED:mailto:a@b'), 1);
+
+  const once = `UID:a|RECURRENCE-ID:20260327T090000Z|${AT_NINE}|${declined}`;
+  assert.equal(spansOf(DAILY, once), "28T09-28T10 29T08-29T09 30T08-30T09");
+});
