@@ -11,8 +11,8 @@ export const TOOLS = {
   "test-arm64": ["tests a release on an emulated arm64 Pi", "scripts/virtual-pi/test-arm64.mjs"],
   "test-board": ["tests the package on an emulated Pi board", "scripts/virtual-pi/test-board.mjs"],
   "test-home-assistant": ["tests with a real Home Assistant", "scripts/home-assistant/test.mjs"],
-  "test-decoders": ["compares the Bluetooth decoders with others", "scripts/decoders/test.mjs"],
-  "test-calendars": ["compares our bookings with a Python library", "scripts/calendars/test.mjs"],
+  "test-decoders": ["compares the Bluetooth decoders with others", "scripts/decoders/test.ts"],
+  "test-calendars": ["compares our bookings with a Python library", "scripts/calendars/test.ts"],
   "test-esphome": ["tests with real ESPHome firmware", "scripts/esphome/test.mjs"],
   "test-zigbee2mqtt": ["tests with a real Zigbee2MQTT", "scripts/zigbee2mqtt/test.mjs"],
   "test-zigbee-models": [

@@ -1,4 +1,4 @@
-// "npm run tool -- test-zigbee-models": installs Zigbee2MQTT, and runs `check-models.mjs` with it.
+// "npm run tool -- test-zigbee-models": installs Zigbee2MQTT, and runs `check-models.ts` with it.
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -16,7 +16,7 @@ const folder = installZigbee2mqtt();
 const data = mkdtempSync(join(tmpdir(), "watercooler-zigbee-models-"));
 writeFileSync(join(data, "configuration.yaml"), JSON.stringify(CONFIGURATION));
 
-const checker = fileURLToPath(new URL("check-models.mjs", import.meta.url));
+const checker = fileURLToPath(new URL("check-models.ts", import.meta.url));
 const { status } = spawnSync(join(folder, "bin", "node"), [WITH_TSX, checker], {
   cwd: folder,
   stdio: "inherit",

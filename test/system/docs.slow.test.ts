@@ -44,7 +44,7 @@ function blocksOf(page: string): readonly Block[] {
 }
 
 test("the generated pages match the program", () => {
-  execFileSync(process.execPath, [WITH_TSX, "scripts/docs.mjs", "--check"], { cwd: ROOT });
+  execFileSync(process.execPath, [WITH_TSX, "scripts/docs.ts", "--check"], { cwd: ROOT });
 });
 
 const silent = { version: "", stdout: () => {}, stderr: () => {}, env: {} };

@@ -3,12 +3,15 @@
 // and some hostile ones, to the process that a Pi starts.
 
 import { execFileSync } from "node:child_process";
+import { once } from "node:events";
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { homedir } from "node:os";
 import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { diagnosisIn } from "#base/problems/diagnoses";
+import type { FeedAnswer } from "#office/calendars/feed/messages";
 import { bookingsIn } from "#office/calendars/feed/occurrences";
 import { readFeed } from "#office/calendars/feed/start-reader";
 
@@ -18,8 +21,16 @@ const cache = process.env.XDG_CACHE_HOME ?? join(homedir(), ".cache");
 const folder = join(cache, "watercooler-calendars", VERSION);
 const source = `recurring_ical_events-${VERSION}`;
 const python = join(folder, "bin/python");
-const run = (program, ...args) =>
+const run = (program: string, ...args: string[]) =>
   execFileSync(program, args, { maxBuffer: 2 ** 28, stdio: ["ignore", "pipe", "inherit"] });
+
+/** The bookings that reference.py finds in one span of a calendar, or its error. */
+interface ReferenceSpan {
+  readonly fromMs: number;
+  readonly toMs: number;
+  readonly bookings?: readonly number[][];
+  readonly error?: string;
+}
 
 /** The known kinds of difference, with their files. */
 const EXPLANATIONS = {
@@ -48,7 +59,8 @@ function install() {
   rmSync(folder, { recursive: true, force: true });
   run("python3", "-m", "venv", folder);
   const name = "recurring-ical-events";
-  const pip = (command, ...args) => run(python, "-m", "pip", command, "--quiet", ...args);
+  const pip = (command: string, ...args: string[]) =>
+    run(python, "-m", "pip", command, "--quiet", ...args);
   pip("install", `${name}==${VERSION}`);
   pip("download", "--no-deps", "--no-binary", name, "--dest", folder, `${name}==${VERSION}`);
   run("tar", "-xf", join(folder, `${source}.tar.gz`), "-C", folder);
@@ -69,15 +81,21 @@ function calendarFiles() {
   return readdirSync(to).map((name) => join(to, name));
 }
 
-function compare(files) {
+function compare(files: readonly string[]) {
   const script = fileURLToPath(new URL("reference.py", import.meta.url));
-  const reference = JSON.parse(run(python, script, ZONE, ...files));
-  const text = (span) => span.map((ms) => new Date(ms).toISOString().slice(0, 16)).join(" to ");
-  const differing = new Map();
+  const output = String(run(python, script, ZONE, ...files));
+  const reference: Record<string, ReferenceSpan[]> = JSON.parse(output);
+  const text = (span: number[]) =>
+    span.map((ms) => new Date(ms).toISOString().slice(0, 16)).join(" to ");
+  const differing = new Map<string, string[]>();
   let equal = 0;
   for (const file of files) {
-    const differences = reference[file].flatMap(({ fromMs, toMs, bookings = [], error }) => {
-      const found = bookingsIn(readFileSync(file, "latin1"), { fromMs, toMs, zone: ZONE });
+    const spans = reference[file];
+    if (spans === undefined) throw new Error(`The reference has no answer for ${file}.`);
+
+    const differences = spans.flatMap(({ fromMs, toMs, bookings = [], error }) => {
+      const query = { fromMs, toMs, zone: ZONE, hasTitles: true };
+      const found = bookingsIn(readFileSync(file, "latin1"), query);
       const ours = new Set(found.bookings.map((one) => text([one.fromMs, one.toMs])));
       const theirs = new Set(bookings.map(text));
       equal += [...ours].filter((one) => theirs.has(one)).length;
@@ -87,7 +105,7 @@ function compare(files) {
         ...[...theirs].filter((one) => !ours.has(one)).map((one) => `only theirs: ${one}`),
       ];
     });
-    if (differences.length > 0) differing.set(basename(file).split(".ics")[0], differences);
+    if (differences.length > 0) differing.set(basename(file).replace(/\.ics.*/, ""), differences);
   }
   console.log(`${equal} bookings are equal. ${differing.size} calendars differ.`);
   for (const [why, names] of Object.entries(EXPLANATIONS)) {
@@ -101,44 +119,60 @@ function compare(files) {
   }
 }
 
-const calendar = (events) => `BEGIN:VCALENDAR\n${events}END:VCALENDAR\n`;
-const event = (lines) =>
+const calendar = (events: string) => `BEGIN:VCALENDAR\n${events}END:VCALENDAR\n`;
+const event = (lines: string) =>
   `BEGIN:VEVENT\nDTSTART:20000101T090000\nDURATION:PT1H\n${lines}\nEND:VEVENT\n`;
-const described = (at) => event(`UID:${at}\nDESCRIPTION:${"a".repeat(400)}`);
-const many = (count, make) => Array.from({ length: count }, (_, at) => make(at)).join("");
+const described = (at: number) => event(`UID:${at}\nDESCRIPTION:${"a".repeat(400)}`);
+/** This event books the room in the week that we ask for, so its title is read. */
+const titled = (at: number) =>
+  `BEGIN:VEVENT\nUID:${at}\nDTSTART:20270104T090000\nDURATION:PT1H\nRRULE:FREQ=DAILY\n` +
+  `SUMMARY:${"a".repeat(50_000)}\nEND:VEVENT\n`;
+const many = (count: number, make: (at: number) => string) =>
+  Array.from({ length: count }, (_, at) => make(at)).join("");
 const HOSTILE = {
   "each second": () => calendar(event("RRULE:FREQ=SECONDLY")),
   "30 February": () => calendar(event("RRULE:FREQ=DAILY;BYMONTH=2;BYMONTHDAY=30")),
+  "titles of 50 kB": () => calendar(many(100, titled)),
   "9 MB": () => calendar(many(19_000, described)),
   "50 MB": () => calendar(many(100_000, described)),
   "10,000 rules for each second": () =>
     calendar(many(10_000, (at) => event(`UID:${at}\nRRULE:FREQ=SECONDLY`))),
 };
 
+function describeAnswer(answer: FeedAnswer): string {
+  if (!answer.ok) return diagnosisIn("en", answer.error);
+  if (answer.value === null) return "unchanged";
+
+  const { count, bookings, skipped } = answer.value;
+  const titles = bookings.filter(({ title }) => title !== undefined).length;
+  return `${count} bookings, ${titles} titles, ${skipped} skipped`;
+}
+
 /** Fails if a real calendar is refused, or if this process is held up while one is read. */
-async function serve(files) {
-  let body = "";
+async function serve(files: readonly string[]) {
+  let body = Buffer.alloc(0);
   const server = createServer((_, response) => response.end(body));
-  await new Promise((resolve) => server.listen(0, "127.0.0.1", resolve));
-  const address = `http://127.0.0.1:${server.address().port}/`;
-  const query = { address, fromMs: Date.UTC(2027, 0, 4), toMs: Date.UTC(2027, 0, 12), zone: ZONE };
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const address = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
+  const span = { fromMs: Date.UTC(2027, 0, 4), toMs: Date.UTC(2027, 0, 12) };
+  const query = { address, ...span, zone: ZONE, hasTitles: true };
   for (const file of files.filter((name) => name.endsWith(".ics"))) {
     body = readFileSync(file);
-    const { ok, error } = await readFeed(query);
-    if (!ok) console.log(`REFUSED: ${basename(file)}: ${diagnosisIn("en", error)}`);
-    if (!ok) process.exitCode = 1;
+    const answer = await readFeed(query);
+    if (answer.ok) continue;
+
+    console.log(`REFUSED: ${basename(file)}: ${describeAnswer(answer)}`);
+    process.exitCode = 1;
   }
   for (const [name, make] of Object.entries(HOSTILE)) {
     body = Buffer.from(make());
     const startMs = performance.now();
     const before = process.cpuUsage();
-    const { value, error } = await readFeed(query);
+    const answer = await readFeed(query);
     const { user, system } = process.cpuUsage(before);
     const seconds = (performance.now() - startMs) / 1_000;
     const ownMs = (user + system) / 1_000;
-    const result = error
-      ? diagnosisIn("en", error)
-      : `${value.count} bookings, ${value.skipped} skipped`;
+    const result = describeAnswer(answer);
     console.log(`${name}: ${result} (${seconds.toFixed(1)} s, ${ownMs.toFixed(0)} ms here)`);
     if (ownMs > 1_000) process.exitCode = 1;
   }

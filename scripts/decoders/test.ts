@@ -15,27 +15,55 @@ const BROKEN_PACKETS = 1_000_000;
 const file = process.argv[2];
 const SEED = Number(process.env.SEED ?? 1);
 
-const beside = (path) => new URL(path, import.meta.url);
+/** Bytes in hexadecimal, by UUID or company. */
+type Pairs = readonly (readonly [number, string])[];
 
-const isErrorCode = (values) => values.length === 1 && values[0] === null;
-const isClose = (ours, theirs, tolerance) =>
+/** A packet as reference.py reads it. */
+interface Packet {
+  readonly format: string;
+  readonly address: string;
+  readonly name: string | undefined;
+  readonly service: Pairs;
+  readonly company: Pairs;
+  readonly key: string | undefined;
+}
+
+/** The values of one kind. Null stands for a sensor's error code. */
+type Values = readonly (number | null)[];
+type ValuesByKind = Record<string, Values>;
+
+interface Difference {
+  readonly format: string;
+  readonly model: string | undefined;
+  readonly kind: string;
+  readonly ours: Values;
+  readonly theirs: Values;
+  readonly all: ValuesByKind;
+  readonly withoutOpenings: Values | undefined;
+  readonly packet: Packet;
+}
+
+const beside = (path: string) => new URL(path, import.meta.url);
+
+const isErrorCode = (values: Values) => values.length === 1 && values[0] === null;
+const isClose = (ours: Values, theirs: Values, tolerance: number) =>
   ours.length === theirs.length &&
-  ours.every((value, at) =>
-    value === null || theirs[at] === null
-      ? value === theirs[at]
-      : Math.abs(value - theirs[at]) <= tolerance + 1e-6,
-  );
+  ours.every((value, at) => {
+    const other = theirs[at] ?? null;
+    if (value === null || other === null) return value === other;
+    return Math.abs(value - other) <= tolerance + 1e-6;
+  });
 
 /**
  * The known kinds of difference, as in docs/internals/bluetooth-formats.md. `ours` and `theirs` are
  * the values of one kind. `all` has all values of the reference.
  */
-const EXPLANATIONS = {
+const EXPLANATIONS: Record<string, (difference: Difference) => boolean | undefined> = {
   // Generated packets are all from supported models.
   "a model that we don't support": ({ model }) => model === undefined && file !== undefined,
   "the reference rounds": ({ format, kind, ours, theirs }) => {
     const isTemperature = kind === "temperature";
-    const tolerance = {
+    const tolerance: Record<string, number> = {
       ruuvi: 0.005,
       aranet: isTemperature ? 0.05 : 0,
       bthome: isTemperature ? 0.05 : 0,
@@ -45,7 +73,8 @@ const EXPLANATIONS = {
   "a battery above 100 %": ({ kind, ours, theirs, packet }) =>
     kind === "battery" &&
     ours.length === 0 &&
-    (theirs[0] > 100 || (packet.format === "qingping" && packet.service[0][1].includes("0201ff"))),
+    ((theirs[0] ?? 0) > 100 ||
+      (packet.format === "qingping" && packet.service[0]?.[1].includes("0201ff"))),
   "BTHome: a second battery": ({ format, kind, ours, theirs }) =>
     format === "bthome" && kind === "battery" && theirs.length > 1 && ours[0] === theirs[0],
   "BTHome: a spare pin": ({ format, kind, ours, withoutOpenings }) =>
@@ -54,9 +83,9 @@ const EXPLANATIONS = {
     withoutOpenings &&
     isClose(ours, withoutOpenings, 0),
   "Aranet4: the highest bit of the temperature": ({ format, kind, ours, theirs }) =>
-    format === "aranet" && kind === "temperature" && isErrorCode(ours) && theirs[0] > 1_600,
+    format === "aranet" && kind === "temperature" && isErrorCode(ours) && (theirs[0] ?? 0) > 1_600,
   "Qingping: 0xffff": ({ format, ours, theirs }) =>
-    format === "qingping" && isErrorCode(ours) && [65_535, 6_553.5].includes(theirs[0]),
+    format === "qingping" && isErrorCode(ours) && [65_535, 6_553.5].includes(theirs[0] ?? 0),
   "Qingping: an unknown state of a door": ({ format, kind, ours }) =>
     format === "qingping" && kind === "contact" && isErrorCode(ours),
   "RuuviTag: battery in percent": ({ model, kind, theirs }) =>
@@ -89,9 +118,10 @@ function installReferences() {
   return python;
 }
 
-function generated() {
-  const toHex = (bytes) => Buffer.from(bytes).toString("hex");
-  const toPairs = (fields) => [...fields].map(([id, data]) => [id, toHex(data)]);
+function generated(): Packet[] {
+  const toHex = (bytes: Uint8Array) => Buffer.from(bytes).toString("hex");
+  const toPairs = (fields: ReadonlyMap<number, Uint8Array>): Pairs =>
+    [...fields].map(([id, data]) => [id, toHex(data)]);
   return Array.from(generatePackets(PACKETS_PER_FORMAT, SEED), ({ format, ad, key }) => ({
     format,
     address: ad.address,
@@ -102,15 +132,15 @@ function generated() {
   }));
 }
 
-function decodeWithOurs({ address, name, service, company, key }) {
-  const toMap = (pairs) => new Map(pairs.map(([id, hex]) => [id, Buffer.from(hex, "hex")]));
+function decodeWithOurs({ address, name, service, company, key }: Packet) {
+  const toMap = (pairs: Pairs) => new Map(pairs.map(([id, hex]) => [id, Buffer.from(hex, "hex")]));
   const ad = { address, name, serviceData: toMap(service), manufacturerData: toMap(company) };
   const {
     model,
     values = [],
     battery,
-  } = decodeAdvertisement(ad, key && Buffer.from(key, "hex")) ?? {};
-  const found = battery === undefined ? {} : { battery: [battery] };
+  } = decodeAdvertisement(ad, key ? Buffer.from(key, "hex") : undefined) ?? {};
+  const found: ValuesByKind = battery === undefined ? {} : { battery: [battery] };
   for (const { kind, value } of values) {
     found[kind] = [...(found[kind] ?? []), Number.isNaN(value) ? null : value];
   }
@@ -118,7 +148,7 @@ function decodeWithOurs({ address, name, service, company, key }) {
 }
 
 /** Returns "equal" or the kind of difference for each kind of value, and prints unexplained ones. */
-function compare(packet, { withoutOpenings, ...all }) {
+function compare(packet: Packet, { withoutOpenings, ...all }: ValuesByKind) {
   const { model, found } = decodeWithOurs(packet);
   return Object.keys({ ...found, ...all }).map((kind) => {
     const ours = found[kind] ?? [];
@@ -134,29 +164,32 @@ function compare(packet, { withoutOpenings, ...all }) {
       withoutOpenings,
       packet,
     };
-    const known = Object.keys(EXPLANATIONS).find((name) => EXPLANATIONS[name](difference));
+    const known = Object.keys(EXPLANATIONS).find((name) => EXPLANATIONS[name]?.(difference));
     if (known === undefined) unexplained.push(difference);
     return known ?? "UNEXPLAINED";
   });
 }
 
-const parseLines = (text) =>
+const parseLines = <T>(text: string): T[] =>
   text
     .trim()
     .split("\n")
     .map((line) => JSON.parse(line));
-const packets = file === undefined ? generated() : parseLines(readFileSync(file, "utf8"));
+const packets = file === undefined ? generated() : parseLines<Packet>(readFileSync(file, "utf8"));
 const answers = execFileSync(installReferences(), [fileURLToPath(beside("reference.py"))], {
   input: packets.map((packet) => JSON.stringify(packet)).join("\n"),
   encoding: "utf8",
   maxBuffer: 2 ** 28,
 });
 
-const unexplained = [];
-const counts = new Map();
-for (const [at, answer] of parseLines(answers).entries()) {
-  for (const result of compare(packets[at], answer)) {
-    const line = `${packets[at].format.padEnd(11)}${result}`;
+const unexplained: Difference[] = [];
+const counts = new Map<string, number>();
+for (const [at, answer] of parseLines<ValuesByKind>(answers).entries()) {
+  const packet = packets[at];
+  if (packet === undefined) throw new Error("The reference gave more answers than packets.");
+
+  for (const result of compare(packet, answer)) {
+    const line = `${packet.format.padEnd(11)}${result}`;
     counts.set(line, (counts.get(line) ?? 0) + 1);
   }
 }

@@ -1,12 +1,57 @@
 // Gives the discovery messages of all models to our drivers. The models' own descriptions of their
 // values ("exposes") say what is right. Each result begins with "right", "missed" or "WRONG".
 
+import * as v from "valibot";
+import type { ClimateJob } from "#firmware-bridge/actuators/driver";
 import { mqttClimate } from "#firmware-bridge/mqtt/climate";
 import { MqttDiscovery } from "#firmware-bridge/mqtt/discovery";
 import { offersOf } from "#firmware-bridge/mqtt/offers";
 import { MqttValve } from "#firmware-bridge/mqtt/valve";
 import { FakeBroker } from "#test/support/fakes/broker";
 import { allModels, convert } from "./models.mjs";
+
+/** One value of a model, or a group of values, as zigbee-herdsman-converters describes it. */
+interface Expose {
+  readonly type: string;
+  readonly name?: string;
+  readonly property: string;
+  readonly access: number;
+  readonly category?: string;
+  readonly endpoint?: string;
+  readonly unit?: string;
+  readonly values?: readonly string[];
+  readonly value_on?: unknown;
+  readonly value_off?: unknown;
+  readonly value_min?: number;
+  readonly value_max?: number;
+  readonly features?: readonly Expose[];
+}
+
+interface Model {
+  readonly model: string;
+  readonly vendor: string;
+  readonly description: string;
+  readonly definition: unknown;
+  readonly exposes: readonly Expose[];
+  readonly messages: readonly { readonly topic: string; readonly payload: string }[];
+}
+
+/** The fields that Zigbee2MQTT reports for a device. */
+type State = Record<string, unknown>;
+/** The topic or key of a message that a driver has sent, and its value. */
+type Sent = [string, number | string];
+type ValveSettings = ConstructorParameters<typeof MqttValve>[0];
+type CoolerSettings = Parameters<typeof mqttClimate>[0];
+type Order =
+  | { readonly mode: string; readonly job: ClimateJob; readonly degC: number }
+  | { readonly mode: "off"; readonly job?: never; readonly degC?: never };
+
+/** The settings that are offered for a valve or an air conditioner. */
+const entitySchema = v.looseObject({
+  name: v.string(),
+  discovery_id: v.string(),
+  entity: v.string(),
+});
 
 const TOPIC = "zigbee2mqtt/device";
 const UNEXPLAINED = "WRONG: missed, and nothing explains it";
@@ -18,9 +63,9 @@ const SETPOINT = 20;
 const EUROTRONIC_FLAGS = /"16392":\{"value":(\d+)/;
 const EUROTRONIC_BOOST = 0x04;
 /** The values of the attribute SystemMode in the Zigbee Cluster Library. */
-const SYSTEM_MODES = { off: 0, cool: 3, heat: 4 };
+const SYSTEM_MODES: Record<string, number> = { off: 0, cool: 3, heat: 4 };
 /** A unit starts at 20 to 26 °C, so the last two orders cross the other end of a range. */
-const ORDERS = [
+const ORDERS: readonly Order[] = [
   { mode: "cool", job: "cooling", degC: 24 },
   { mode: "off" },
   { mode: "heat", job: "heating", degC: 25 },
@@ -28,14 +73,15 @@ const ORDERS = [
 ];
 const EXAMPLES_MAX = 8;
 
-const partsOf = (exposes) => exposes.flatMap((one) => one.features ?? one);
-const named = (exposes, ...names) => exposes.filter(({ name }) => names.includes(name));
-const climateOf = ({ exposes }) => exposes.find(({ type }) => type === "climate");
-const isValve = ({ model, vendor, description }) =>
+const partsOf = (exposes: readonly Expose[]) => exposes.flatMap((one) => one.features ?? one);
+const named = (exposes: readonly Expose[], ...names: string[]) =>
+  exposes.filter(({ name = "" }) => names.includes(name));
+const climateOf = ({ exposes }: Model) => exposes.find(({ type }) => type === "climate");
+const isValve = ({ model, vendor, description }: Model) =>
   /radiator|valve|trv|\bally\b|eurotronic/i.test(`${model} ${vendor} ${description}`);
 
 /** A broker that has the model's messages, and one Pi's discovery. Its clock stands still. */
-async function announced({ messages }) {
+async function announced({ messages }: Model) {
   const broker = new FakeBroker();
   const deps = {
     openBroker: broker.opener({ host: { process: 1 } }),
@@ -47,23 +93,28 @@ async function announced({ messages }) {
   for (const { topic, payload } of messages) broker.publish(topic, payload);
   await discovery.connect();
 
-  const topics = new Set(messages.map(({ payload }) => JSON.parse(payload).state_topic ?? TOPIC));
-  const report = (state) => {
+  const topics = new Set<string>(
+    messages.map(({ payload }) => JSON.parse(payload).state_topic ?? TOPIC),
+  );
+  const report = (state: State) => {
     for (const topic of topics.add(TOPIC)) broker.publish(topic, state);
   };
-  const offers = (platform) =>
-    [...discovery.devices.values()]
-      .flatMap((device) => offersOf(device))
-      .filter(({ settings }) => settings?.platform === platform);
-  return { broker, deps, report, offers };
+  const found = () => [...discovery.devices.values()].flatMap((device) => offersOf(device));
+  const offers = (platform: string) =>
+    found()
+      .filter((one) => "settings" in one)
+      .filter(({ settings }) => "platform" in settings && settings.platform === platform);
+  const notes = () => found().flatMap(({ what }) => (typeof what === "string" ? [] : what.text));
+  return { broker, deps, report, offers, notes };
 }
 
 /** The known reasons why a value of a model is not offered. */
-function whyMissed(model, wanted) {
+function whyMissed(model: Model, wanted: readonly Expose[]) {
   const { exposes, messages } = model;
   const hasPower = exposes.some(({ unit }) => unit === "W");
-  const isAnnounced = ({ property }) => messages.some(({ payload }) => payload.includes(property));
-  const hasClass = ({ property }) =>
+  const isAnnounced = ({ property }: Expose) =>
+    messages.some(({ payload }) => payload.includes(property));
+  const hasClass = ({ property }: Expose) =>
     messages.some(
       ({ topic, payload }) => topic.includes(`/${property}/`) && /device_class/.test(payload),
     );
@@ -71,14 +122,14 @@ function whyMissed(model, wanted) {
   if (wanted.every(({ category }) => category)) return "missed: it describes the device itself";
   if (wanted.every(({ access }) => access & 2)) return "missed: it is announced as a setting";
   if (!wanted.some(hasClass)) return "missed: it is announced without a device class";
-  if (hasPower && wanted[0].name === "temperature") return "missed: a plug's own warmth";
+  if (hasPower && wanted[0]?.name === "temperature") return "missed: a plug's own warmth";
   return UNEXPLAINED;
 }
 
 /** `wanted` are the values that may count as `kind`. All others report something else. */
-async function checkSensor(model, kind, wanted) {
+async function checkSensor(model: Model, kind: string, wanted: readonly Expose[]) {
   const { report, offers } = await announced(model);
-  const state = {};
+  const state: State = {};
   for (const one of partsOf(model.exposes)) {
     const isWanted = wanted.includes(one);
     if (one.type === "numeric") state[one.property] = isWanted ? 22 : 8;
@@ -91,27 +142,28 @@ async function checkSensor(model, kind, wanted) {
   const values = offers("mqtt_sensor").flatMap((offer) => offer.values);
   const first = values.find((value) => value.kind === kind)?.value;
   if (first === undefined) return whyMissed(model, wanted);
-  return first === (wanted[0].type === "binary" ? 1 : 22) ? "right" : "WRONG: another channel";
+  return first === (wanted[0]?.type === "binary" ? 1 : 22) ? "right" : "WRONG: another channel";
 }
 
-async function checkPlug(model, wanted) {
+async function checkPlug(model: Model, wanted: readonly Expose[]) {
   const { report, offers } = await announced(model);
   report(Object.fromEntries(wanted.map(({ property, value_on }) => [property, value_on])));
-  const isOn = ({ values }) => values.some(({ kind, value }) => kind === "relay" && value === 1);
-  const count = offers("mqtt_switch").filter(isOn).length;
+  const count = offers("mqtt_switch").filter(({ values }) =>
+    values.some(({ kind, value }) => kind === "relay" && value === 1),
+  ).length;
   if (count >= new Set(wanted.map(({ property }) => property)).size) return "right";
   return count > 0 ? "WRONG: some of its relays are lacking" : whyMissed(model, wanted);
 }
 
 /** Whether these calls do what the model's own commands for "fully open" or boost do. */
-async function opens(model, calls) {
+async function opens(model: Model, calls: readonly string[]) {
   const flags = calls.map((call) => Number(EUROTRONIC_FLAGS.exec(call)?.[1] ?? 0));
   if (flags.some((one) => one & EUROTRONIC_BOOST)) return true;
 
-  const commands = [];
+  const commands: (readonly [string, unknown])[] = [];
   for (const { name = "", type, values = [], value_on } of partsOf(model.exposes)) {
     const opening = name === "preset" ? /^(?:on|boost|forced)$/ : /^(?:open|boost)$/;
-    commands.push(...values.filter((one) => opening.test(one)).map((one) => [name, one]));
+    commands.push(...values.filter((one) => opening.test(one)).map((one) => [name, one] as const));
     if (type === "binary" && /boost/.test(name)) commands.push([name, value_on]);
   }
   for (const [key, value] of commands) {
@@ -122,25 +174,26 @@ async function opens(model, calls) {
 }
 
 /** Empty if the converter refuses the command. */
-async function callsOf(model, key, value) {
+async function callsOf(model: Model, key: string, value: unknown): Promise<string[]> {
   return (await convert(model, key, value, {}).catch(() => undefined))?.calls ?? [];
 }
 
 /** Sends a setpoint to a valve in a mode. Returns the radio's calls, and the valve's status. */
-async function setIn(model, settings, mode) {
+async function setIn(model: Model, settings: ValveSettings, mode: string | null) {
   const { broker, deps, report } = await announced(model);
-  const { features } = climateOf(model);
+  const features = climateOf(model)?.features ?? [];
   const [modeKey] = named(features, "system_mode").map(({ property }) => property);
-  const state = { ...(modeKey && { [modeKey]: mode }) };
-  for (const { name, property } of features) if (/setpoint/.test(name)) state[property] = 19;
+  const state: State = { ...(modeKey && { [modeKey]: mode }) };
+  for (const { name = "", property } of features) if (/setpoint/.test(name)) state[property] = 19;
   report(state);
 
-  const sent = [];
-  broker.onPublish = (topic, text) => sent.push([topic.split("/").at(-1), Number(text) || text]);
+  const sent: Sent[] = [];
+  broker.onPublish = (topic, text) =>
+    sent.push([topic.split("/").at(-1) ?? "", Number(text) || text]);
   const valve = new MqttValve(settings, deps);
   await valve.set(SETPOINT);
 
-  const calls = [];
+  const calls: string[] = [];
   for (const [key, value] of sent) {
     // The converters of other thermostats need more of a device than the fake has.
     if (isValve(model)) calls.push(...(await convert(model, key, value, state)).calls);
@@ -151,8 +204,8 @@ async function setIn(model, settings, mode) {
   return { calls, status: await valve.read() };
 }
 
-async function checkThermostat(model) {
-  const { features } = climateOf(model);
+async function checkThermostat(model: Model) {
+  const features = climateOf(model)?.features ?? [];
   const modes = named(features, "system_mode")[0]?.values ?? [];
   const [offer] = (await announced(model)).offers("mqtt_valve");
   if (offer === undefined) {
@@ -162,7 +215,7 @@ async function checkThermostat(model) {
 
   const asksIn = [];
   for (const mode of [...modes, null]) {
-    const { calls, status } = await setIn(model, offer.settings, mode);
+    const { calls, status } = await setIn(model, v.parse(entitySchema, offer.settings), mode);
     if (calls.length > 0 && (await opens(model, calls))) return "WRONG: our command opens it fully";
     if (status.warning !== undefined) asksIn.push(mode);
     else if (status.setpoint !== SETPOINT || status.mode !== "regulating") {
@@ -177,37 +230,46 @@ async function checkThermostat(model) {
 }
 
 /** Gives each order to one climate entity. Returns the first result that is not right. */
-async function mistakeOfCooler(model, settings, { features, endpoint }) {
+async function mistakeOfCooler(
+  model: Model,
+  settings: CoolerSettings,
+  { features = [], endpoint }: Expose,
+) {
   const { broker, deps, report } = await announced(model);
   const [mode] = named(features, "system_mode");
   const [heating] = named(features, "occupied_heating_setpoint", "current_heating_setpoint");
   const [cooling = heating] = named(features, "occupied_cooling_setpoint");
+  if (!mode || !heating || !cooling) return "WRONG: it lacks a mode or a setpoint";
+
   // Aqara's W100 is a thermostat only with this option.
-  const state = { thermostat_mode: "ON", [mode.property]: "off" };
+  const state: State = { thermostat_mode: "ON", [mode.property]: "off" };
   Object.assign(state, { [heating.property]: 20, [cooling.property]: 26 });
   report(state);
 
-  const sent = [];
+  const sent: Sent[] = [];
   broker.onPublish = (topic, text) => sent.push([topic, Number(text) || text]);
   const unit = mqttClimate({ ...settings, may_heat: true }, deps);
   await unit.read();
   if (sent.length > 0) return "WRONG: reading it sends a message";
 
   const prefix = [TOPIC, endpoint, "set"].filter(Boolean).join("/");
-  for (const order of ORDERS.filter((one) => mode.values.includes(one.mode))) {
-    await (order.job ? unit.set(order.degC, order.job) : unit.turnOff());
+  for (const order of ORDERS.filter((one) => mode.values?.includes(one.mode))) {
+    await (order.job ? unit.set(order.degC, order.job) : unit.turnOff?.());
     for (const [topic, value] of sent.splice(0)) {
       const feature = features.find(({ name }) => topic === `${prefix}/${name}`);
-      if (!(await reachesRadio(model, feature, value, state))) return `WRONG: ${topic} ${value}`;
+      const isSent = feature && (await reachesRadio(model, feature, value, state));
+      if (!isSent) return `WRONG: ${topic} ${value}`;
+
       state[feature.property] = value;
-      if (state[heating.property] > state[cooling.property]) return "WRONG: its range is crossed";
+      if (Number(state[heating.property]) > Number(state[cooling.property]))
+        return "WRONG: its range is crossed";
     }
     report(state);
 
     const status = await unit.read();
-    const own = { heating, cooling }[order.job];
+    const own = order.job && { heating, cooling }[order.job];
     const isSet = !own || (state[own.property] === order.degC && status.setpoint === order.degC);
-    if (!isSet || status.unit.modeName !== order.mode) return `WRONG: it does not ${order.mode}`;
+    if (!isSet || status.unit?.modeName !== order.mode) return `WRONG: it does not ${order.mode}`;
   }
   return undefined;
 }
@@ -215,35 +277,39 @@ async function mistakeOfCooler(model, settings, { features, endpoint }) {
 /**
  * Whether the model's converter sends the value. Standard attributes must have Zigbee's numbers.
  */
-async function reachesRadio(model, feature, value, state) {
-  if (!feature || value < feature.value_min || value > feature.value_max) return false;
+async function reachesRadio(model: Model, feature: Expose, value: Sent[1], state: State) {
+  const { value_min = -Infinity, value_max = Infinity } = feature;
+  if (Number(value) < value_min || Number(value) > value_max) return false;
 
   const { calls } = await convert(model, feature.name, value, state);
   const written = /"(?:systemMode|\w+Setpoint)":(\d+)/.exec(calls.join())?.[1];
-  return written ? Number(written) === (SYSTEM_MODES[value] ?? value * 100) : calls.length > 0;
+  if (!written) return calls.length > 0;
+  return Number(written) === (SYSTEM_MODES[value] ?? Number(value) * 100);
 }
 
-async function checkCooler(model) {
-  const { offers } = await announced(model);
+async function checkCooler(model: Model) {
+  const { offers, notes } = await announced(model);
   if (["mqtt_valve", "mqtt_switch", "mqtt_sensor"].flatMap(offers).length > 0) {
     return "WRONG: it is offered as something else";
   }
   if (offers("mqtt_climate").length === 0) {
-    const reason = /because (its? .*)\./.exec(offers(undefined)[0]?.what.text)?.[1];
+    const reason = /because (its? .*)\./.exec(notes()[0] ?? "")?.[1];
     return reason ? `missed: ${reason}` : UNEXPLAINED;
   }
 
   for (const climate of model.exposes.filter(({ type }) => type === "climate")) {
     const entity = ["climate", climate.endpoint].filter(Boolean).join("_");
-    const offer = offers("mqtt_climate").find(({ settings }) => settings.entity === entity);
-    const mistake = offer ? await mistakeOfCooler(model, offer.settings, climate) : UNEXPLAINED;
+    const settings = offers("mqtt_climate")
+      .map((offer) => v.parse(entitySchema, offer.settings))
+      .find((one) => one.entity === entity);
+    const mistake = settings ? await mistakeOfCooler(model, settings, climate) : UNEXPLAINED;
     if (mistake) return mistake;
   }
   return "right: it cools, heats and turns off";
 }
 
 /** The result for each class to which a model belongs. */
-async function check(model) {
+async function check(model: Model): Promise<Record<string, string>> {
   if (climateOf(model)) {
     const canCool = model.messages.some(({ payload }) =>
       JSON.parse(payload).modes?.includes("cool"),
@@ -252,8 +318,8 @@ async function check(model) {
     return { [isValve(model) ? "valves" : "other thermostats"]: await checkThermostat(model) };
   }
 
-  const results = {};
-  const ofType = (type) => model.exposes.filter((one) => one.type === type);
+  const results: Record<string, string> = {};
+  const ofType = (type: string) => model.exposes.filter((one) => one.type === type);
   for (const [kind, wanted] of Object.entries({
     temperature: named(ofType("numeric"), "temperature"),
     humidity: named(ofType("numeric"), "humidity"),
@@ -271,11 +337,13 @@ async function check(model) {
 // Some converters wait on a timer that does not keep the process alive.
 setInterval(() => {}, 1_000);
 
-const models = await allModels();
-const byResult = new Map();
-const opened = [];
+const models: readonly Model[] = await allModels();
+const byResult = new Map<string, string[]>();
+const opened: string[] = [];
 for (const model of models) {
-  const results = await check(model).catch((error) => ({ any: `WRONG: ${error.message}` }));
+  const results: Record<string, string> = await check(model).catch((error) => ({
+    any: `WRONG: ${error.message}`,
+  }));
   for (const [kind, result] of Object.entries(results)) {
     const line = `${kind.padEnd(19)}${result}`;
     byResult.set(line, [...(byResult.get(line) ?? []), model.model]);
