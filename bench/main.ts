@@ -9,7 +9,13 @@ import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { WITH_TSX } from "../test/support/repository.ts";
 import { OtherCheckout } from "./other-checkout.ts";
-import { goalsAcrossSections, type Message, markdown, type Results } from "./report.ts";
+import {
+  goalsAcrossCheckouts,
+  goalsAcrossSections,
+  type Message,
+  markdown,
+  type Results,
+} from "./report.ts";
 import { type Options, SCENARIOS, SECTIONS } from "./sections.ts";
 import { type Participant, runInStep } from "./steps.ts";
 
@@ -234,6 +240,6 @@ await Promise.all([
   measure(ready.filter((name) => name === "card")),
   measure(ready.filter((name) => name !== "card")),
 ]);
-results.goals.push(...goalsAcrossSections(results.cells));
+results.goals.push(...goalsAcrossSections(results.cells), ...goalsAcrossCheckouts(results));
 console.log(values.json ? JSON.stringify(results, undefined, 2) : markdown(results));
 process.exitCode = results.problems.length > 0 ? 1 : 0;

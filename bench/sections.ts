@@ -1,4 +1,4 @@
-/** "typical" adds thermostats, rules, alerts and an open dashboard to the sensors and lamps. */
+/** "typical" adds thermostats, rules, alerts, a dashboard and scrapes to the sensors and lamps. */
 export const SCENARIOS = ["typical", "sensors-only"] as const;
 export type Scenario = (typeof SCENARIOS)[number];
 

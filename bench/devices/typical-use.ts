@@ -7,6 +7,8 @@ import { WebSocket } from "ws";
 import type { Pi } from "../service.ts";
 import type { heatersIn } from "./office.ts";
 
+/** This is the interval in deploy/prometheus/prometheus.yml. */
+const SCRAPE_MS = 30_000;
 const WEEKDAYS = ["monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"];
 
 /** Spreads the heaters over all Pis, and sets the temperatures of their thermostats. */
@@ -41,4 +43,13 @@ export async function addAnnouncements(pi: Pi): Promise<void> {
 export async function openDashboard({ api }: Pi): Promise<void> {
   const socket = new WebSocket(`${api?.replace("http", "ws")}/v1/live`, "watercooler.v1");
   await once(socket, "message");
+}
+
+/** Fetches the metrics of every Pi now, and then as often as Prometheus would. */
+export async function startScraping(pis: readonly Pi[]): Promise<void> {
+  const scrapeAll = () => pis.map((pi) => pi.text("/metrics"));
+  await Promise.all(scrapeAll());
+
+  // Later scrapes may fail, because the benchmark restarts Pis and cuts their power.
+  setInterval(() => void Promise.allSettled(scrapeAll()), SCRAPE_MS).unref();
 }

@@ -29,7 +29,7 @@ import {
   TABLE,
 } from "./office.ts";
 import { replayedBluez } from "./replayed-bluez.ts";
-import { addAnnouncements, addHeaters, openDashboard } from "./typical-use.ts";
+import { addAnnouncements, addHeaters, openDashboard, startScraping } from "./typical-use.ts";
 
 const PIS = 8;
 const USUAL_SIZE = { devices: DEVICES, rooms: ROOMS };
@@ -199,6 +199,7 @@ export async function startOffice(
     await until("half of the heaters are on", isHeating, 1_000);
     await addAnnouncements(first);
     await openDashboard(pis[DASHBOARD_PI] ?? first);
+    await startScraping(pis);
   }
   return { office, pis, first, mosquitto: broker.mosquitto, lamps };
 }
