@@ -1,5 +1,6 @@
 # Publishes a release for each tag such as v1.2.0: the packages with their sums and changes as a
-# GitHub release, and a signed apt repository on GitHub Pages. CONTRIBUTING.md says how to set it up.
+# GitHub release, and a signed apt repository on GitHub Pages.
+# docs/internals/releases.md says how to set it up.
 name: Release
 on:
   push:

@@ -145,7 +145,7 @@ function setUp(addresses) {
 
   console.log(`Updated these files:\n${changed.map(([path]) => `  ${path}\n`).join("")}`);
   console.log(
-    'Commit them, then publish a release as described under "Releases" in CONTRIBUTING.md.\n' +
+    "Commit them, then publish a release as described in docs/internals/releases.md.\n" +
       "The installer only works once a release is available at that address.",
   );
   if (previous !== undefined && previous.releases !== addresses.releases) {

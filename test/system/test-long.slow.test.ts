@@ -128,8 +128,8 @@ test("a release needs CI on the very same files, and all its other steps", async
   assert.deepEqual(edited.outcomes, ["pending"]);
 });
 
-test("the release check has the steps that the guide for contributors names", async (context) => {
-  const guide = readFileSync(inRepository("CONTRIBUTING.md"), "utf8");
+test("the release check has the steps that the guide to releases names", async (context) => {
+  const guide = readFileSync(inRepository("docs/internals/releases.md"), "utf8");
   const named = guide.match(/(?<=`)(long|tools)\/[\w/-]+(?=`)/g) ?? [];
   const { steps } = await start(context, ROOT, "--release", "--list").ended;
 
