@@ -233,6 +233,11 @@ export const PICTURES: readonly Picture[] = [
     window: laptop(620),
     waitFor: ["main .page-title"],
     async prepare(page) {
+      // The film of the partition leaves a conflict behind.
+      const keep = page.getByRole("button", { name: "Keep it as it is" });
+      await keep.or(page.getByText("No alerts")).first().waitFor();
+      if (await keep.isVisible()) await keep.click();
+
       await unplug(page, "open-space-pi");
       await page.locator(".alerts").getByText("open-space-pi is offline").waitFor();
     },
