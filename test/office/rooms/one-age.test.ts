@@ -38,3 +38,17 @@ test("a clock that is behind makes a reading neither old nor stale", async (cont
   await office.run(50 * SECOND_MS);
   assert.deepEqual(await readTemperature(hall), { minutes: 0, stale: false });
 });
+
+for (const seconds of [0, 2.5, 5, 7.5]) {
+  test(`a new reading is new just after a start, with clocks ${seconds} s into a round ten`, async (context) => {
+    const office = new MemoryOffice(context);
+    const lab = await office.add("lab-pi", "lab");
+    const { clock } = lab.host.parts;
+    const startedMs = clock.wallMs() - clock.monotonicMs();
+    clock.step(10_000 - (startedMs % 10_000) + seconds * 1_000);
+
+    lab.measure(21);
+    const [reading] = await lab.call<ReadingDocument[]>("GET /v1/readings");
+    assert.equal(reading?.age_s, 0);
+  });
+}
