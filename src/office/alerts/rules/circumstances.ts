@@ -65,11 +65,13 @@ function meetsConditions({ use }: FeatureContext, rule: AlertingRule, room: stri
   const time = needsTime(rule) && ruleTime(thermostats.weekOf(room), thermostats.nowMs());
   if (time && !isInTime(rule, time)) return false;
 
-  // Computing a room's state takes time, so only do it if the rule needs it.
   const suggestsAiring =
     rule.severity === "info" && messageIn("en", rule.say) === READY_RULES.stuffy.say;
-  const view = (rule.while || rule.needs || suggestsAiring) && use(roomsFeature).get(room);
-  if (view && suggestsAiring && view.isWindowOpen) return false;
+  const readings = suggestsAiring ? use(roomsFeature).readingsIn(room) : [];
+  if (readings.some(({ isOpenWindow, isRuledOut }) => isOpenWindow && !isRuledOut)) return false;
+
+  // Computing a room's state takes time, so only do it if the rule needs it.
+  const view = (rule.while ?? rule.needs) && use(roomsFeature).get(room);
   if (view && rule.needs && !needsCooling(thermostats, view)) return false;
 
   // `isWanted` checks the `while` condition, and returns undefined if the occupancy is unknown.
