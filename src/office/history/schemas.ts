@@ -11,7 +11,7 @@ import {
   kindNameField,
   kindParameter,
   list,
-  measurementsField,
+  measurementFields,
   nodeId,
   optionalField,
   roomFields,
@@ -203,7 +203,7 @@ export const importPreviewBody = v.pipe(
 export const importPreviewSchema = v.object({
   oldest: described(time, "The earliest time that can be stored, which is the start of 1970."),
   now: time,
-  measurements: measurementsField,
+  ...measurementFields,
   time_zone: described(v.string(), "The office's time zone."),
   rooms: list(
     v.object({

@@ -23,6 +23,12 @@ const SEVERITIES = [
   "response-non-success-status-removed err",
 ];
 
+/**
+ * The one exception, which "What is stable" names. Version 0.8.0 was never published, and its list
+ * of measurements lost items when two people edited it.
+ */
+const RETIRED_SETTING = /^removed the .*property `(values\/)?office\/([^/]+\/)?measurements`/;
+
 interface Change {
   readonly id: string;
   readonly path: string;
@@ -71,7 +77,11 @@ for (const name of readdirSync(RELEASED_APIS)) {
   test(`the API has no breaking change since ${name}`, { skip }, (context) => {
     const released = String(gunzipSync(readFileSync(join(RELEASED_APIS, name))));
 
-    assert.deepEqual(findBreakingChanges(context, released, readFileSync(BUILT_API, "utf8")), []);
+    const changes = findBreakingChanges(context, released, readFileSync(BUILT_API, "utf8"));
+    assert.deepEqual(
+      changes.filter(({ text }) => !RETIRED_SETTING.test(text)),
+      [],
+    );
   });
 }
 

@@ -104,7 +104,7 @@ async function importFiles(cli: Cli, paths: readonly string[], options: ImportOp
     cli.api.post("/v1/imports/preview", { rooms }, importPreviewSchema);
   if (options.timeZone !== undefined) await checkZone(options.timeZone);
   // A preview without rooms is only requested to learn the office's time zone and measurements.
-  const { time_zone, measurements = [] } = await preview([]);
+  const { time_zone, own_measurements: measurements = [] } = await preview([]);
   rememberMeasurements(measurements);
   const timeZone = options.timeZone ?? time_zone;
 

@@ -67,7 +67,7 @@ export async function previewFiles(
   const fetchPreview = (rooms: readonly string[]) =>
     ports.send("POST", "/v1/imports/preview", { rooms }) as Promise<ImportPreviewDocument>;
   // A preview without rooms gives us the office's time zone, which we need for parsing.
-  const { time_zone, measurements = [] } = await fetchPreview([]);
+  const { time_zone, own_measurements: measurements = [] } = await fetchPreview([]);
 
   const outcomes = [];
   for (const chosenFile of chosen) {

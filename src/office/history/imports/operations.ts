@@ -5,6 +5,7 @@
 
 import * as v from "valibot";
 import { refusal } from "#base/problems/refusals";
+import { kindsOf } from "#base/readings/find-kind";
 import type { FeatureContext } from "#feature/feature";
 import { instant, list, textParameter } from "#feature/fields";
 import { type Operation, operation, Refused } from "#feature/operation";
@@ -89,7 +90,8 @@ export const importOperations: readonly Operation<History>[] = [
     returns: importPreviewSchema,
     run: ({ body, context }) => ({
       oldest: instant(0),
-      measurements: officeMeasurements(context.replica),
+      measurements: kindsOf(officeMeasurements(context.replica)),
+      own_measurements: officeMeasurements(context.replica),
       now: instant(officeNowMs(context)),
       time_zone: officeWeek(context.replica).zone,
       rooms: body.rooms.map((text) => previewRoom(text, context)),
