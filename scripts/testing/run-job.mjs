@@ -57,11 +57,12 @@ export async function runJob({ name, files, niceness = 0 }, { flags, limitMs, pr
   const [code, signal] = await once(child, "exit");
   const wallS = (performance.now() - startedMs) / 1_000;
   await Promise.race([closed, sleep(OUTPUT_MS_MAX)]);
+  const lastTest = currentTests.get(child)?.title ?? name;
   currentTests.delete(child);
 
   const { passed = 0, failed = [], skipped = [], cpuS = 0, fileMs = {} } = results ?? {};
   if (child.killed)
-    failed.push({ title: `${name}: no end after ${limitMs / 1_000} s`, summary: last });
+    failed.push({ title: `${lastTest}: no end after ${limitMs / 1_000} s`, summary: last });
   else if (failed.length === 0 && (code !== 0 || results === undefined)) {
     failed.push({ title: `${name}: an unexpected end (${code ?? signal})`, summary: last });
   }
