@@ -100,12 +100,23 @@ test("no output combines two devices, or shows a key instead of a name", {
       [["ask", "copy"], both],
       [["history", "Big printer", NAME, "--device"], [7]],
       [["query", "SELECT kind_name, value, unit FROM readings"], both],
+      [["query", `SELECT kind_name, value, unit FROM readings WHERE kind = '${NAME}'`], both],
       [["send", "copy", "ink", "7", "--sensor", "big"], [7]],
     ];
     for (const [words, values] of commands) {
       assertShows(await run(hall, ...words), values, words.join(" "));
     }
 
+    for (const question of ["Small printer", `what is the ${NAME} of the small printer?`]) {
+      const answer = await run(hall, "ask", question);
+      assertShows(answer, [91], question);
+      assert.doesNotMatch(answer, /Big printer/, question);
+    }
+
+    assert.equal(
+      await run(hall, "settings", "show", "measurements.Ink.unit", "--json"),
+      `"${UNIT}"\n`,
+    );
     assert.match(await run(hall, "alerts"), /Order toner. “Big printer” measured 7 g\/day/);
 
     const watch = start(context, ["watch", "--node", hall.api ?? ""]);
@@ -116,7 +127,9 @@ test("no output combines two devices, or shows a key instead of a name", {
       const { stderr } = await hall.cli("settings", "set", "measurements.Расход тонра", value);
       assert.match(stderr, /Did you mean "Расход тонера"/);
     }
-    await run(hall, "settings", "set", "measurements.Price (excl. VAT).unit", "%");
+    const price = ["settings", "set", "measurements.Price (excl. VAT).unit"];
+    assert.match(await run(hall, ...price, "%"), /^Added the new measurement "Price \(excl/);
+    assert.match(await run(hall, ...price, '"%"'), /^Set .* to %\.$/m);
 
     const exclusion = { device: "big", kind: NAME, from: "-3h", to: "-2h" };
     await hall.send("POST", "/v1/exclusions", exclusion);
@@ -229,6 +242,22 @@ test("no output combines two devices, or shows a key instead of a name", {
     await page.keyboard.type("small тонера");
     await page.getByRole("option", { name: `Small printer · ${NAME}` }).click();
     await page.getByRole("heading", { name: `Small printer · ${NAME}` }).waitFor();
+
+    const download = page.waitForEvent("download");
+    await page.getByRole("button", { name: "Chart options" }).click();
+    await page.getByText(/CSV/).click();
+    assert.equal((await download).suggestedFilename(), `Small printer · ${NAME}.csv`);
+  });
+
+  await context.test("a rule's message appears once, with each device's value", async () => {
+    await lab.setOffice({ rules: { low: { below: 95 } } });
+    for (const path of ["/#/", "/wall"]) {
+      await page.goto(`${hall.api}${path}`);
+      await page.getByText(/Order toner \((7|91)\sg\/day, (7|91)\sg\/day\)/).waitFor();
+    }
+
+    await lab.setOffice({ rules: { low: { below: 10 } } });
+    await page.getByText(/Order toner \(7\sg\/day\)/).waitFor();
   });
 
   await context.test("an imported column gets its own chart", async () => {

@@ -75,26 +75,33 @@ export function titleOf(problem: Problem, { settings }: Locale): string {
   return problemTitle({ ...problem, subject: { ...subject, name } }, settings.language);
 }
 
-/** Returns the messages of the alerts that rules have raised, each message once. */
+/**
+ * Returns the messages of the alerts that rules have raised, each message once. A message is
+ * followed by the readings of all its alerts, as in "Order toner (7 %, 9 %)."
+ */
 export function listRuleMessages(problems: ProblemList, locale: Locale): readonly string[] {
   const alerts = problems.filter((problem) => isOfType(problem, "rule"));
-  return [...new Set(alerts.map((alert) => writeMessage(alert, locale)))];
+  // `figures` holds an alert's details: the rule's message (`say`), and the reading's kind and value.
+  const byMessage = groupBy(alerts, ({ figures }) =>
+    messageIn(locale.settings.language, String(figures.say)),
+  );
+
+  return [...byMessage].map(([message, similar]) => {
+    const readings = similar.flatMap((alert) => writeReading(alert, locale) ?? []);
+    return readings.length > 0 ? `${withoutFullStop(message)} (${readings.join(", ")}).` : message;
+  });
 }
 
 /**
- * Returns a rule's message. A serious alert about a single sensor also gets that sensor's reading,
+ * Returns the reading of a serious alert about a single sensor. Its message needs that reading,
  * because the room's value next to the message may look harmless.
  */
-function writeMessage(alert: Problem, { settings, format }: Locale): string {
-  // `figures` holds the alert's details: the rule's message (`say`), and the reading's kind and
-  // value.
-  const message = messageIn(settings.language, String(alert.figures.say));
+function writeReading(alert: Problem, { format }: Locale): string | undefined {
   const kind = String(alert.figures.kind);
-  if (!isSerious(alert) || !findSensor(alert)) return message;
-  if (!isKind(kind) || isBooleanKind(kind)) return message;
+  if (!isSerious(alert) || !findSensor(alert)) return undefined;
+  if (!isKind(kind) || isBooleanKind(kind)) return undefined;
 
-  const reading = format.quantity(kind, Number(alert.figures.value)).trim().replace(" ", "\u00a0");
-  return `${withoutFullStop(message)} (${reading}).`;
+  return format.quantity(kind, Number(alert.figures.value)).trim().replace(" ", "\u00a0");
 }
 
 /**

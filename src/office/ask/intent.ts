@@ -52,8 +52,14 @@ export type Intent =
       /** Whether the answer should say if the values are comfortable. */
       readonly isRated?: boolean;
     }
-  /** The current values of one of the office's own measurements. */
-  | { readonly type: "measurement"; readonly kind: Kind; readonly where: Where }
+  /** The current values of one of the office's own measurements, or those of one device. */
+  | {
+      readonly type: "measurement";
+      readonly kind: Kind | undefined;
+      /** The name of a device that has such readings. Without it, all devices count. */
+      readonly device: string | undefined;
+      readonly where: Where;
+    }
   /** All readings of rooms, or those of some kinds. */
   | {
       readonly type: "room";

@@ -8,6 +8,7 @@ import { join } from "node:path";
 import * as v from "valibot";
 import { stringify } from "yaml";
 import { EXIT, ExitError } from "#base/exit";
+import { type CustomMeasurement, findCustomKind, isListed } from "#base/readings/custom-kind";
 import { mergeEdits } from "#base/settings/three-way-merge";
 import {
   mappingOf,
@@ -81,8 +82,9 @@ async function change(cli: Cli, patch: Values): Promise<SettingsDocument> {
   return cli.api.checked(PATH, await cli.api.send("PATCH", PATH, patch), settingsSchema);
 }
 
-function showOne(cli: Cli, key: string, current: SettingsDocument): void {
-  const value = valueAt(current.values, key.split("."));
+async function showOne(cli: Cli, key: string, current: SettingsDocument): Promise<void> {
+  const path = toStoredPath(splitKey(key), await fetchMeasurementsFor(cli, key));
+  const value = valueAt(current.values, path);
   const schema = SCHEMA_BY_KEY.get(key);
   if (schema === undefined && value === undefined) {
     const keys = [...SCHEMA_BY_KEY.keys()];
@@ -94,7 +96,7 @@ function showOne(cli: Cli, key: string, current: SettingsDocument): void {
   }
 
   if (cli.json) return cli.printJson(value ?? null);
-  if (value !== undefined) return cli.printData(yamlOf(withValue({}, key.split("."), value)));
+  if (value !== undefined) return cli.printData(yamlOf(withValue({}, path, value)));
 
   const defaultValue: unknown = schema && v.getDefault(schema);
   const fallback =
@@ -104,12 +106,32 @@ function showOne(cli: Cli, key: string, current: SettingsDocument): void {
   cli.stdout(`${key} is not set${fallback}.\n`);
 }
 
+/** Splits a key at its dots, except within a measurement's name, as in `measurements.PM0.3.unit`. */
+function splitKey(key: string): readonly string[] {
+  const [, name, field] = /^measurements\.(.+?)(?:\.(name|unit|aliases))?$/.exec(key) ?? [];
+  if (name === undefined) return key.split(".");
+
+  return field ? ["measurements", name, field] : ["measurements", name];
+}
+
+/** Replaces a measurement's name with the key under which the settings hold it. */
+function toStoredPath(
+  path: readonly string[],
+  measurements: readonly CustomMeasurement[],
+): readonly string[] {
+  const [section, name, ...fields] = path;
+  if (section !== "measurements" || name === undefined) return path;
+
+  return [section, findCustomKind(name, measurements) ?? name, ...fields];
+}
+
+/** Only fetches the measurements if the key is about one of them. */
+async function fetchMeasurementsFor(cli: Cli, key: string): Promise<readonly CustomMeasurement[]> {
+  return key.startsWith("measurements.") ? cli.api.measurements() : [];
+}
+
 async function set(cli: Cli, key: string, words: readonly string[]): Promise<void> {
-  // A measurement's name can contain dots, as in `measurements.PM0.3.unit`.
-  const [, measurement, field] = /^measurements\.(.+?)(?:\.(name|unit|aliases))?$/.exec(key) ?? [];
-  const path = measurement
-    ? ["measurements", measurement, ...(field ? [field] : [])]
-    : key.split(".");
+  const path = splitKey(key);
   const text = words.join(" ");
   if (text === "null") {
     return cli.report(await change(cli, withValue({}, path, null)), `Cleared ${key}.\n`);
@@ -117,16 +139,19 @@ async function set(cli: Cli, key: string, words: readonly string[]): Promise<voi
 
   // Don't parse secrets as YAML, which could read them as numbers or cut them off at a "#". A
   // channel name that starts with "#" would be read as a comment too, and the unit "%" is invalid.
-  const isText =
-    field === "name" ||
-    field === "unit" ||
-    SECRET_NAME.test(path.at(-1) ?? "") ||
-    text.startsWith("#");
+  const isLabel = /^measurements\..+\.(name|unit)$/.test(key) && !/^(["']).*\1$/.test(text);
+  const isText = isLabel || SECRET_NAME.test(path.at(-1) ?? "") || text.startsWith("#");
   const value = isText ? text : parseYamlValue(key, text);
+  const before = await fetchMeasurementsFor(cli, key);
   const saved = await change(cli, withValue({}, path, value));
 
+  // An unknown name adds a measurement. Say so, because the name may have been mistyped.
+  const measurements = await fetchMeasurementsFor(cli, key);
+  const added = measurements.find(({ kind }) => !isListed(kind, before));
+  if (added) return cli.report(saved, `Added the new measurement "${added.name}".\n`);
+
   // Print the value from the Pi's response, in which secrets are hidden.
-  const shown = valueAt(saved.values, path);
+  const shown = valueAt(saved.values, toStoredPath(path, measurements));
   const isPrintable = shown !== undefined && typeof shown !== "object" && shown !== "(set)";
   cli.report(saved, isPrintable ? `Set ${key} to ${shown}.\n` : `Saved ${key}.\n`);
 }

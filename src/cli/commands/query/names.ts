@@ -3,6 +3,8 @@
 
 import * as v from "valibot";
 import { EXIT, ExitError } from "#base/exit";
+import { offerKinds } from "#base/readings/find-kind";
+import { kindOfName } from "#base/readings/parse-value";
 import { roomSchema } from "#office/rooms/schemas";
 import type { Cli } from "../../cli.ts";
 import { ApiError, emptyIfFailed } from "../../client.ts";
@@ -29,16 +31,30 @@ export async function replaceNames(cli: Cli, sql: string): Promise<string> {
     const column = COLUMN_BEFORE.exec(sql.slice(0, index))?.[1]?.toLowerCase() ?? "";
     if (!text || !holdsKeys(column, sql)) continue;
 
-    const key = await fetchKey(cli, column, text.replaceAll("''", "'"));
+    const name = text.replaceAll("''", "'");
+    const key = await (column === "kind" ? fetchKind(cli, name) : fetchKey(cli, column, name));
     if (key) replaced = `${sql.slice(0, index)}'${key}'${replaced.slice(index + quoted.length)}`;
   }
   return replaced;
 }
 
-/** A query can define its own column with such a name, and `network.device` holds names. */
+/**
+ * A query can define its own column with such a name. Also, `network.device` holds names, and
+ * `actuators.kind` isn't a kind of reading.
+ */
 function holdsKeys(column: string, sql: string): boolean {
   if (column === "device" && /\bnetwork\b/i.test(sql)) return false;
-  return Object.hasOwn(LOOKUPS, column) && !new RegExp(`\\bas\\W+${column}\\b`, "i").test(sql);
+  if (column === "kind" && /\bactuators\b/i.test(sql)) return false;
+
+  const isKnown = column === "kind" || Object.hasOwn(LOOKUPS, column);
+  return isKnown && !new RegExp(`\\bas\\W+${column}\\b`, "i").test(sql);
+}
+
+async function fetchKind(cli: Cli, name: string): Promise<string | undefined> {
+  const measurements = await cli.api.measurements();
+  const kind = kindOfName(name, measurements);
+  if (kind === undefined) cli.stderr(`${offerKinds(name, measurements)}\n`);
+  return kind;
 }
 
 async function fetchKey(cli: Cli, column: string, name: string): Promise<string | undefined> {

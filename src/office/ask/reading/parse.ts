@@ -11,6 +11,7 @@
 // word.
 
 import { type Words, wordsOf } from "#base/text/words";
+import { deviceNameOf } from "../../rooms/shared/sensor-name.ts";
 import type { Intent, Where } from "../intent.ts";
 import { LANGUAGES } from "../languages/all.ts";
 import { type Language, phrasesOfKind } from "../languages/language.ts";
@@ -168,27 +169,39 @@ export class Parser {
   }
 
   /**
-   * Reads a question that names one of the office's own measurements. A name of one word, such as
-   * "Water", keeps its ordinary meaning if the question makes sense with it.
+   * Reads a question that names one of the office's own measurements, or a device that reports one.
+   * A name such as "Water" or "Printer" keeps its ordinary meaning if the question makes sense with
+   * it, unless it is a measurement's name of several words.
    */
   private readAboutMeasurement(typed: Words, usual: Parsed): Parsed | undefined {
     const text = ` ${typed.join(" ")} `;
-    const [found] = (this.view.measurements ?? [])
-      .flatMap(({ kind, name, aliases }) =>
-        [name, ...aliases].map((one) => ({ kind, phrase: wordsOf(one).join(" ") })),
-      )
-      .filter(({ phrase }) => text.includes(` ${phrase} `))
-      .sort((left, right) => right.phrase.length - left.phrase.length);
+    const names = (this.view.measurements ?? []).flatMap(({ kind, name, aliases }) =>
+      [name, ...aliases].map((one) => ({ kind, name: one })),
+    );
+    const found = findLongestName(text, names);
     const isClear = usual.doubts === 0 && usual.intent.type !== "unknown";
-    if (found === undefined || (isClear && !found.phrase.includes(" "))) return undefined;
+    if (isClear && !found?.phrase.includes(" ")) return undefined;
 
-    const rest = this.read(wordsOf(text.replace(` ${found.phrase} `, " ")), usual.language);
+    const remaining = found ? text.replace(` ${found.phrase} `, " ") : text;
+    const devices = this.view.rooms
+      .flatMap(({ measurements = [] }) => measurements)
+      .filter(({ kind }) => found === undefined || kind === found.kind)
+      .map((reading) => ({ name: deviceNameOf(reading) }));
+    const device = findLongestName(remaining, devices);
+    if (found === undefined && (device === undefined || usual.intent.type !== "unknown")) {
+      return undefined;
+    }
+
+    const words = wordsOf(device ? remaining.replace(` ${device.phrase} `, " ") : remaining);
+    const rest = this.read(words, usual.language);
     const excepted = rest.scope.excepted.flatMap((term) => term.rooms ?? []);
     const rooms = rest.terms
       .flatMap((term) => term.rooms ?? [])
       .filter((room) => !excepted.includes(room));
-    const where: Where = rooms.length > 0 ? { scope: "rooms", rooms } : { scope: "office" };
-    return { ...rest, intent: { type: "measurement", kind: found.kind, where }, doubts: 0 };
+    const isInRooms = found !== undefined && rooms.length > 0;
+    const where: Where = isInRooms ? { scope: "rooms", rooms } : { scope: "office" };
+    const intent = { type: "measurement", kind: found?.kind, device: device?.name, where } as const;
+    return { ...rest, intent, doubts: 0 };
   }
 
   /**
@@ -218,6 +231,14 @@ export class Parser {
     if (intent?.type !== "devices") return undefined;
     return { ...unclear, intent, scope: { places: undefined, excepted: [] }, terms, doubts: 0 };
   }
+}
+
+/** Finds the longest name that a text contains. The text must have a space around each word. */
+function findLongestName<T extends { readonly name: string }>(text: string, items: readonly T[]) {
+  return items
+    .map((item) => ({ ...item, phrase: wordsOf(item.name).join(" ") }))
+    .filter(({ phrase }) => text.includes(` ${phrase} `))
+    .sort((left, right) => right.phrase.length - left.phrase.length)[0];
 }
 
 /** A placeholder in a suggested question, such as `{room}`. */

@@ -13,13 +13,18 @@ export function sensorName(sensor: string): string {
   return sensor.replace(/^([^/]+)\/(.+)$/, "$2 ($1)");
 }
 
+/** Returns the name of a reading's device, without that of its Pi. */
+export function deviceNameOf({ sensor }: OwnReading): string {
+  return sensor.slice(sensor.indexOf("/") + 1);
+}
+
 /**
  * Names a reading of a custom measurement, such as "Toner". If another sensor in the room has the
  * same measurement, the device comes first, as in "Big printer · Toner".
  */
 export function labelReading(reading: OwnReading, inRoom: readonly OwnReading[]): string {
-  const { kind, sensor } = reading;
+  const { kind } = reading;
   const name = kindName(kind, "en");
   const isShared = inRoom.some((other) => other !== reading && other.kind === kind);
-  return isShared ? `${sensor.slice(sensor.indexOf("/") + 1)} · ${name}` : name;
+  return isShared ? `${deviceNameOf(reading)} · ${name}` : name;
 }
