@@ -71,6 +71,7 @@ test("a full floor plan scrolls on a phone, and colours each room by its own ran
 
   await page.locator(".pin").first().focus();
   await page.keyboard.press("ArrowRight");
+  await page.getByText("Scroll sideways").first().waitFor();
   await until("the plan scrolls", () =>
     page.evaluate<boolean>(`document.querySelector(".plan-frame").scrollLeft > 0`),
   );

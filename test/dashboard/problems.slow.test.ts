@@ -437,6 +437,23 @@ test("a value is grey as soon as its card says that its Pi is offline", {
   await page.getByText("can't reach many of the other Pis").waitFor();
 });
 
+test("the headline and Alerts both name an offline Pi before it has an alert", {
+  skip,
+}, async (context) => {
+  const { page, show } = await openReader(context, "use", "/");
+  const [self] = (await (
+    await page.request.get(new URL("/v1/nodes", page.url()).href)
+  ).json()) as object[];
+  const nodes = [{ ...self, id: "f".repeat(16), name: "hall-pi", state: "offline" }];
+
+  await show({ nodes, alerts: [ruleAlert("Water the plants.", "kitchen")] });
+  await page.locator(".glance").getByText("1 Pi is offline").waitFor();
+
+  await openView(page, "Alerts");
+  await page.getByRole("link", { name: "1 Pi has just gone offline" }).click();
+  await tableRow(page, "hall-pi").waitFor();
+});
+
 test('the headline shows an unknown type of problem, even if it is called "constructor"', {
   skip,
 }, async (context) => {

@@ -393,7 +393,13 @@ function explainActuator(
   const reason = reasonOf(withCurrentValue(actuator, room), locale);
   const next = besidesOverride(actuator.next);
   if (next === undefined || next.text === shownNext || regulatesItself(actuator)) return reason;
-  return `${reason} ${nextChangeText(next, { actuators: [actuator], room }, locale)}`;
+
+  const nextText = nextChangeText(next, { actuators: [actuator], room }, locale);
+  // The next change already names the limit, and the room's tiles show the reading.
+  const { reason: cause } = actuator;
+  const hasLimit = cause.type === "beyond" || cause.type === "within";
+  const isSameLimit = hasLimit && next.type === "threshold" && cause.limit === next.value;
+  return isSameLimit ? nextText : `${reason} ${nextText}`;
 }
 
 /**

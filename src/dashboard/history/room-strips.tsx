@@ -7,7 +7,7 @@ import type { OfficeHistoryDocument } from "#office/history/schemas";
 import { useQueryChoice, withQuery } from "../browser/address.ts";
 import { roomHref } from "../browser/route.ts";
 import { ReadFailure } from "../connection/read-status.tsx";
-import { type ComfortSide, sideOf } from "../parts/colour-scale.ts";
+import { type ComfortSide, sideOf, type ValueRange } from "../parts/colour-scale.ts";
 import { type Option, Select } from "../parts/controls.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { ARROWS, ScaleLegend } from "../parts/scale-legend.tsx";
@@ -71,6 +71,12 @@ export function RoomStrips({ history, period }: Props) {
     .sort((a, b) => rank(a) - rank(b) || compareNames(a.name, b.name));
 
   const text = (value: number) => format.mean(history.kind, format.toUserUnit(history.kind, value));
+  // A value that is rounded to its limit mustn't look as if it were beyond that limit.
+  const shownSide = (value: number, range: ValueRange): ComfortSide => {
+    const side = sideOf(value, range);
+    const limit = side === "above" ? range.high : range.low;
+    return side !== "within" && text(value) === text(limit) ? "within" : side;
+  };
   const trackPointer = ({ currentTarget, clientX }: PointerEvent) => {
     const { left, width } = (currentTarget as Element).getBoundingClientRect();
     const step = Math.floor((steps * (clientX - left)) / width);
@@ -152,7 +158,7 @@ export function RoomStrips({ history, period }: Props) {
                   <td key={figure} data-label={tCommon(figure)}>
                     {shown ? (
                       <ComfortValue
-                        side={sideOf(shown[figure], range)}
+                        side={shownSide(shown[figure], range)}
                         text={text(shown[figure])}
                       />
                     ) : (
@@ -161,7 +167,9 @@ export function RoomStrips({ history, period }: Props) {
                   </td>
                 ))}
                 {hasHoursOutside && (
-                  <td data-label={t("outside")}>{read.data && <TimeOutside hours={hours} />}</td>
+                  <td data-label={t("outside")}>
+                    {read.data ? <TimeOutside hours={hours} /> : <span class="muted">…</span>}
+                  </td>
                 )}
               </tr>
             );

@@ -105,6 +105,7 @@ export function PiList({ office }: { office: LiveOffice }) {
       </PageTitle>
       {updates.data && <UpdateNews office={office} updates={updates.data} />}
       {isPictureFirst && picture}
+      {pis.some(isOffline) && <p class="note">{t("list.seenFrom", { name: office.self.name })}</p>}
       <FilterCounts path="#/pis" rows={pis} options={options} />
       <DataTable
         label={tCommon("tabs.pis")}
@@ -120,7 +121,6 @@ export function PiList({ office }: { office: LiveOffice }) {
         searchLabel={t("list.filter")}
         empty={null}
       />
-      {pis.some(isOffline) && <p class="note">{t("list.seenFrom", { name: office.self.name })}</p>}
       {pis.length <= 1 && <p class="note">{tCommon("noOtherPis")}</p>}
       {!isPictureFirst && picture}
       <UpdateSettings office={office} read={updates} />

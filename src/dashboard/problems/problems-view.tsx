@@ -37,7 +37,7 @@ import { AlertStatus } from "./alert-status.tsx";
 import { groupSimilar, type ProblemGroup, toSingleGroup } from "./groups.ts";
 import { LearnMore } from "./learn-more.tsx";
 import { PastAlerts } from "./past-alerts.tsx";
-import { type ProblemList, titleOf, useProblems } from "./reader-problems.ts";
+import { countUnreportedPis, type ProblemList, titleOf, useProblems } from "./reader-problems.ts";
 import { SEVERITY_LOOKS } from "./severity-looks.ts";
 import { Silences } from "./silences.tsx";
 
@@ -54,7 +54,9 @@ export function ProblemsView({ office }: { readonly office: LiveOffice }) {
   // Don't group search results, so that no match is hidden inside a collapsed group.
   const rows = useQuery().get("q") ? all.map(toSingleGroup) : groupSimilar(all);
   const options = severityOptions(all, locale);
-  const noAlerts = all.length === 0 && <EmptyState icon="fine" title={t("noAlerts")} />;
+  const offline = countUnreportedPis(office, all);
+  const isFine = all.length === 0 && offline === 0;
+  const noAlerts = isFine && <EmptyState icon="fine" title={t("noAlerts")} />;
   const count = [...office.rooms.values()].filter((room) => room.out_of_range[0]).length;
 
   const nameCell = (group: ProblemGroup) => {
@@ -133,7 +135,16 @@ export function ProblemsView({ office }: { readonly office: LiveOffice }) {
           searchLabel={t("alerts.filter")}
           empty={!isAdministrator && noAlerts}
         />
-        {count > 0 && <a href="#/?show=out-of-range">{t("alerts.outOfRange", { count })}</a>}
+        {offline > 0 && (
+          <p>
+            <a href="#/pis?show=offline">{t("alerts.offline", { count: offline })}</a>
+          </p>
+        )}
+        {count > 0 && (
+          <p>
+            <a href="#/?show=out-of-range">{t("alerts.outOfRange", { count })}</a>
+          </p>
+        )}
         {!isAdministrator && <SignInNote text={t("choresAfterSignIn")} />}
         {isAdministrator && <ConflictList office={office}>{noAlerts}</ConflictList>}
       </div>

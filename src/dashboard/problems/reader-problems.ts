@@ -67,6 +67,14 @@ export function useProblems(): ReaderProblems {
   return useContext(ProblemsContext);
 }
 
+/** Counts the offline Pis while none of them has an alert, which is only raised after a delay. */
+export function countUnreportedPis({ nodes }: LiveOffice, problems: ProblemList): number {
+  const parts = problems.flatMap(withEffects);
+  if (parts.some((problem) => isOfType(problem, "pi-offline", "pi-isolated"))) return 0;
+
+  return [...nodes.values()].filter(({ state }) => state === "offline").length;
+}
+
 /** Names a problem in a few words, such as "hall-pi is offline". */
 export function titleOf(problem: Problem, { settings }: Locale): string {
   const { subject } = problem;

@@ -11,7 +11,12 @@ import { PROBLEMS_HREF, roomHref } from "../browser/route.ts";
 import { useIsPhone } from "../browser/screen-size.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { findChartHref } from "../problems/chart-link.ts";
-import { type ProblemList, titleOf, titlesOf } from "../problems/reader-problems.ts";
+import {
+  countUnreportedPis,
+  type ProblemList,
+  titleOf,
+  titlesOf,
+} from "../problems/reader-problems.ts";
 import { canWait, isCritical, isSerious, isSuggestion } from "../problems/room-look.ts";
 import { roomName } from "../texts/format.ts";
 import { type Locale, useLocale } from "../texts/locale.ts";
@@ -89,22 +94,21 @@ function troubleParts(office: LiveOffice, problems: ProblemList, locale: Locale)
     problems.filter((problem) => !isSerious(problem) && !isSuggestion(problem)),
   );
   const allAlerts = troublePart(t("problemCount", { count: problems.length }), PROBLEMS_HREF);
+  const offline = countUnreportedPis(office, problems);
+  const offlinePis = troublePart(t("severalProblems.pi-offline", { count: offline }), "#/pis");
 
-  // The order of urgency is: critical alerts, warnings from the office's rules, other warnings,
-  // uncomfortable rooms, low batteries (`canWait`), and finally information.
+  // The order of urgency is: critical alerts, warnings from the office's rules, offline Pis, other
+  // warnings, uncomfortable rooms, low batteries (`canWait`), and finally information.
   const parts = [
     ...critical,
     ...nameAll(warnings.filter((problem) => isOfType(problem, "rule"))),
+    ...(offline > 0 ? [offlinePis] : []),
     ...nameAll(warnings.filter((problem) => !isOfType(problem, "rule") && !canWait(problem))),
     ...discomfortParts(rooms, t),
     ...nameAll(warnings.filter(canWait)),
     ...infos.map((part): GlancePart => ({ ...part, tone: "info" })),
   ];
 
-  // The alert about an offline Pi is raised after a delay. Don't say "No alerts" until then.
-  const offline = [...office.nodes.values()].filter(({ state }) => state === "offline").length;
-  const offlinePis = troublePart(t("severalProblems.pi-offline", { count: offline }), "#/pis");
-  if (parts.length + problems.length === 0 && offline > 0) return [offlinePis];
   if (parts.length === 0 && problems.length > 0) return [{ ...allAlerts, tone: "info" }];
 
   const titles = parts.map(({ text }) => text);

@@ -167,8 +167,7 @@ function Rooms({ office, size, children }: RoomsProps) {
       ...HEADLINE_FILTERS.filter((value) => value === query.get("show")).map((value) => ({
         value,
         title: t(`roomLooks.${value}`),
-        matches: ({ room }: RoomRow) =>
-          room.out_of_range.some((discomfort) => value === "out-of-range" || value === discomfort),
+        matches: (row: RoomRow) => hasDiscomfort(row, value),
       })),
     ],
   };
@@ -225,6 +224,10 @@ function Rooms({ office, size, children }: RoomsProps) {
   );
 }
 
+function hasDiscomfort({ room }: RoomRow, filter: (typeof HEADLINE_FILTERS)[number]): boolean {
+  return room.out_of_range.some((discomfort) => filter === "out-of-range" || filter === discomfort);
+}
+
 /** Counts the rooms of the chosen floor. Its links keep that floor, the view and the order. */
 function RoomCounts({ office, rows }: { office: LiveOffice; rows: readonly RoomRow[] }) {
   const t = useTexts("common");
@@ -250,6 +253,13 @@ function RoomCounts({ office, rows }: { office: LiveOffice; rows: readonly RoomR
     tone: troubled > 0 ? "warning" : undefined,
     ...linkTo("attention"),
   });
+
+  // A filter from the headline gets a tile too, or nothing would say why rooms are missing.
+  const chosen = HEADLINE_FILTERS.find((value) => value === query.get("show"));
+  if (chosen !== undefined) {
+    const count = rows.filter((row) => hasDiscomfort(row, chosen)).length;
+    counts.push({ title: t(`roomLooks.${chosen}`), icon: "problem", count, ...linkTo(chosen) });
+  }
 
   const people = countPeopleIn(office);
   if (people !== undefined) {

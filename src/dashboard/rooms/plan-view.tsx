@@ -19,11 +19,17 @@ import { SmallButton } from "../parts/controls.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { ARROWS, ScaleLegend } from "../parts/scale-legend.tsx";
 import { type ProblemList, useProblems } from "../problems/reader-problems.ts";
-import { canWait, decideRoomLook, isCritical, isSerious } from "../problems/room-look.ts";
+import {
+  canWait,
+  decideRoomLook,
+  findDiscomfort,
+  isCritical,
+  isSerious,
+} from "../problems/room-look.ts";
 import { roomName } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { findOfficeRange, findTemperatureRange } from "./comfort-range.ts";
-import { PresenceTag } from "./room-card.tsx";
+import { currentTemperature, PresenceTag } from "./room-card.tsx";
 
 /** How often to reload the plan, because other people may be editing it too. */
 const REFRESH_MS = 10_000;
@@ -103,6 +109,13 @@ function FloorPlan(props: FloorPlanProps) {
   const pictureUrl = pictureRead.data;
   const shownRatio = shownPicture ? ratio : DEFAULT_RATIO;
   const ranges = comfort && rooms.map((room) => findTemperatureRange(room, comfort));
+  // Every temperature has its colour, but the Pi only reports a room while its comfort matters.
+  const hasUnusedOutlier = rooms.some((room, index) => {
+    const degC = currentTemperature(room.readings.temperature);
+    const range = ranges?.[index];
+    if (degC === undefined || range === undefined || !shown.has(room.room)) return false;
+    return sideOf(degC, range) !== "within" && !findDiscomfort(room, "temperature");
+  });
 
   useSpreadLabels(planElement, mode);
 
@@ -152,6 +165,7 @@ function FloorPlan(props: FloorPlanProps) {
       <p class="message" role="status">
         {error}
       </p>
+      <p class="note plan-hint">{t("planScrolls")}</p>
       <div class="plan-frame">
         <div
           class={`plan ${mode}`}
@@ -189,6 +203,7 @@ function FloorPlan(props: FloorPlanProps) {
           )}
         </div>
       </div>
+      {hasUnusedOutlier && <p class="note">{t("planUnused")}</p>}
       {shownPicture === undefined && (
         <p class="muted no-picture">
           {t("noPicture")} {mode === "view" && t("addPicture")}
@@ -198,16 +213,24 @@ function FloorPlan(props: FloorPlanProps) {
   );
 }
 
-/** Moves labels apart that would cover each other. In edit mode they stay in place. */
+/**
+ * Moves labels apart that would cover each other. In edit mode they stay in place. Also marks the
+ * plan's frame if it has to scroll, because phones don't show a scrollbar.
+ */
 function useSpreadLabels(plan: { readonly current: HTMLElement | null }, mode: PlanMode): void {
   useLayoutEffect(() => {
     const element = plan.current;
-    if (element === null) return;
+    const frame = element?.parentElement;
+    if (!element || !frame) return;
 
-    const spread = () => spreadLabels(element, mode);
+    const spread = () => {
+      spreadLabels(element, mode);
+      frame.toggleAttribute("data-scrolls", frame.scrollWidth > frame.clientWidth);
+    };
     spread();
     const observer = new ResizeObserver(spread);
     observer.observe(element);
+    observer.observe(frame);
     return () => observer.disconnect();
   });
 }

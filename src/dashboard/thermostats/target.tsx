@@ -130,7 +130,7 @@ export function Target({ room, target, temperature, scheduled, comfort, undo, ac
     <>
       {!isUnnamedAdministrator(target.who) && (
         <>
-          <span class="who">{whoSet(target, t)}</span>
+          <span class="who">{t("setBy", { who: whoSet(target, t) })}</span>
           {" · "}
         </>
       )}

@@ -26,7 +26,8 @@ const PICTURE = { width: 1_200, height: 720, margin: 20 };
 const ROOM = { width: 232, height: 145 };
 const COLUMNS = 5;
 const ROW_TOPS = [20, 215, 360, 555];
-const FILLS = ["#eef4fb", "#f3effa", "#edf6f1", "#fbf4ea"];
+/** The rooms are grey, because colours on a plan stand for values. */
+const FILL = "#f3f5f5";
 const WALL = 'stroke="#4a5866" stroke-linejoin="round"';
 
 function cornerOf(index: number) {
@@ -51,7 +52,7 @@ export function drawFloor(rooms: readonly string[]): string {
     const doorY = row % 2 === 0 ? top + ROOM.height : top;
     // The first path is the room's rectangle. The second is a white gap in its wall, for the door.
     return (
-      `<path d="M${left} ${top}h${ROOM.width}v${ROOM.height}H${left}z" fill="${FILLS[row]}" ` +
+      `<path d="M${left} ${top}h${ROOM.width}v${ROOM.height}H${left}z" fill="${FILL}" ` +
       `${WALL} stroke-width="5"/>` +
       `<path d="M${left + 20} ${doorY}h44" stroke="#fff" stroke-width="7"/>`
     );

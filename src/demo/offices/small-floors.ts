@@ -28,8 +28,8 @@ const WINDOWS = 'stroke="#bfe0f5" stroke-width="5"';
 /** The picture of each floor, drawn for a light background. */
 export const FLOOR_PLANS = {
   1: `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 250 1200 510">${SHAPES}
-<path d="M20 270H1180V740H20Z" fill="#fff"/><path d="M20 270H390V740H20Z" fill="#fbf4ea"/>
-<path d="M600 270H1180V740H600Z" fill="#f1f4f7"/><g ${FURNITURE}>
+<path d="M20 270H1180V740H20Z" fill="#fff"/><path d="M20 270H390V740H20Z" fill="#f3f5f5"/>
+<path d="M600 270H1180V740H600Z" fill="#f3f5f5"/><g ${FURNITURE}>
 <path d="M40 680H370V722H40ZM40 510H82V680H40Z"/>
 <rect x="60" y="689" width="46" height="24" rx="5"/><circle cx="150" cy="701" r="9"/>
 <circle cx="176" cy="701" r="9"/><path d="M46 530h30v44h-30z"/>
@@ -49,8 +49,8 @@ export const FLOOR_PLANS = {
 <path d="M70 270H340M680 270H960M20 320V480M1180 500V680" ${WINDOWS}/></svg>`,
   2: `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 1200 510">${SHAPES}
 <path d="M20 20H1180V490H20Z" fill="#fff"/>
-<path d="M20 20H540V490H20Z" fill="#eef4fb"/><path d="M540 20H880V320H540Z" fill="#f3effa"/>
-<path d="M880 20H1180V320H880Z" fill="#edf6f1"/><g ${FURNITURE}>
+<path d="M20 20H540V490H20Z" fill="#f3f5f5"/><path d="M540 20H880V320H540Z" fill="#f3f5f5"/>
+<path d="M880 20H1180V320H880Z" fill="#f3f5f5"/><g ${FURNITURE}>
 <use href="#island" x="150" y="125"/><use href="#island" x="400" y="125"/>
 <use href="#island" x="150" y="375"/><use href="#island" x="400" y="375"/>
 <rect x="610" y="120" width="200" height="100" rx="46"/>
