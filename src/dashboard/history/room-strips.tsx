@@ -115,7 +115,6 @@ export function RoomStrips({ history, period }: Props) {
         <li>
           <span class="swatches strip" /> {tCommon("noData")}
         </li>
-        <li>{t("heights")}</li>
       </ScaleLegend>
       <label class="strip-order">
         {tCommon("sortBy")} <Select options={orders} value={order} choose={setOrder} />

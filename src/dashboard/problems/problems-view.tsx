@@ -38,6 +38,7 @@ import { groupSimilar, type ProblemGroup, toSingleGroup } from "./groups.ts";
 import { LearnMore } from "./learn-more.tsx";
 import { PastAlerts } from "./past-alerts.tsx";
 import { countUnreportedPis, type ProblemList, titleOf, useProblems } from "./reader-problems.ts";
+import { isCritical } from "./room-look.ts";
 import { SEVERITY_LOOKS } from "./severity-looks.ts";
 import { Silences } from "./silences.tsx";
 
@@ -136,14 +137,10 @@ export function ProblemsView({ office }: { readonly office: LiveOffice }) {
           empty={!isAdministrator && noAlerts}
         />
         {offline > 0 && (
-          <p>
-            <a href="#/pis?show=offline">{t("alerts.offline", { count: offline })}</a>
-          </p>
+          <OtherTrouble href="#/pis?show=offline" text={t("alerts.offline", { count: offline })} />
         )}
         {count > 0 && (
-          <p>
-            <a href="#/?show=out-of-range">{t("alerts.outOfRange", { count })}</a>
-          </p>
+          <OtherTrouble href="#/?show=out-of-range" text={t("outOfRange.total", { count })} />
         )}
         {!isAdministrator && <SignInNote text={t("choresAfterSignIn")} />}
         {isAdministrator && <ConflictList office={office}>{noAlerts}</ConflictList>}
@@ -151,6 +148,15 @@ export function ProblemsView({ office }: { readonly office: LiveOffice }) {
       {isAdministrator && <Silences />}
       <PastAlerts />
     </>
+  );
+}
+
+/** Links to trouble that other pages show, but that has no alert. */
+function OtherTrouble({ href, text }: { href: string; text: string }) {
+  return (
+    <a class="problem is-warning other-trouble" href={href}>
+      <Icon name="problem" /> {text}
+    </a>
   );
 }
 
@@ -193,7 +199,7 @@ function SeverityCell({ group }: { group: ProblemGroup }) {
 /** A short list for the page of a room. */
 export function Rows({ problems }: { problems: ProblemList }) {
   return (
-    <ul class="panel problems">
+    <ul class={problems.some(isCritical) ? "panel problems critical" : "panel problems"}>
       {problems.map((problem) => (
         <li key={problem.id}>
           <SeverityIcon severity={problem.severity} />
