@@ -55,7 +55,7 @@ export type Intent =
   /** The current values of one of the office's own measurements, or those of one device. */
   | {
       readonly type: "measurement";
-      readonly kind: Kind | undefined;
+      readonly kind?: Kind;
       /** The name of a device that has such readings. Without it, all devices count. */
       readonly device: string | undefined;
       readonly where: Where;

@@ -183,13 +183,23 @@ export class Parser {
     if (isClear && !found?.phrase.includes(" ")) return undefined;
 
     const remaining = found ? text.replace(` ${found.phrase} `, " ") : text;
+    // If a device is named after a room, the question is about all devices in that room.
+    const roomNames = usual.terms.flatMap((term) => (term.rooms ? term.text : []));
     const devices = this.view.rooms
       .flatMap(({ measurements = [] }) => measurements)
       .filter(({ kind }) => found === undefined || kind === found.kind)
-      .map((reading) => ({ name: deviceNameOf(reading) }));
+      .map((reading) => ({ name: deviceNameOf(reading) }))
+      .filter(({ name }) => !roomNames.includes(wordsOf(name).join(" ")));
     const device = findLongestName(remaining, devices);
-    if (found === undefined && (device === undefined || usual.intent.type !== "unknown")) {
-      return undefined;
+    if (found === undefined) {
+      if (device === undefined || usual.intent.type !== "unknown") return undefined;
+
+      const intent: Intent = {
+        type: "measurement",
+        device: device.name,
+        where: { scope: "office" },
+      };
+      return { ...usual, intent, scope: { places: undefined, excepted: [] }, doubts: 0 };
     }
 
     const words = wordsOf(device ? remaining.replace(` ${device.phrase} `, " ") : remaining);
@@ -198,9 +208,8 @@ export class Parser {
     const rooms = rest.terms
       .flatMap((term) => term.rooms ?? [])
       .filter((room) => !excepted.includes(room));
-    const isInRooms = found !== undefined && rooms.length > 0;
-    const where: Where = isInRooms ? { scope: "rooms", rooms } : { scope: "office" };
-    const intent = { type: "measurement", kind: found?.kind, device: device?.name, where } as const;
+    const where: Where = rooms.length > 0 ? { scope: "rooms", rooms } : { scope: "office" };
+    const intent = { type: "measurement", kind: found.kind, device: device?.name, where } as const;
     return { ...rest, intent, doubts: 0 };
   }
 
