@@ -51,7 +51,8 @@ async function serve(context: TestContext) {
   };
 
   const open = new Set<Socket>();
-  const server = createServer((socket) => {
+  // Like the real firmware, the fake sends each message at once.
+  const server = createServer({ noDelay: true }, (socket) => {
     open.add(socket.on("close", () => open.delete(socket)).on("error", () => {}));
     socket.on("data", (bytes: Buffer) => {
       if (bytes[0] !== 0) socket.destroy();

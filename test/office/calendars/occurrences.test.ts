@@ -34,6 +34,12 @@ test("a series keeps its local time, and respects removed, moved and cancelled o
   assert.equal(spansOf(`${AT_NINE}|TRANSP:TRANSPARENT`, "DTSTART:20260327T090000Z"), "");
 });
 
+test("only bookings with the same start and the same end count as duplicates", () => {
+  const long = "DTSTART:20260327T090000Z|DURATION:PT3H";
+  const late = "DTSTART:20260327T110000Z|DURATION:PT1H";
+  assert.equal(spansOf(long, AT_NINE, late, long), "27T09-27T10 27T09-27T12 27T11-27T12");
+});
+
 test("a series that ends on a date includes that day, and not the next", () => {
   assert.equal(spansOf(`${DAILY};UNTIL=20260328`), "27T09-27T10 28T09-28T10");
 

@@ -158,17 +158,6 @@ for (const model of MODELS) {
   });
 }
 
-test("a plug that is off and still draws power is reported", async (context) => {
-  const { plug, desk, run, shown } = await heatedByPlug(context, "shelly-plus");
-  plug.fault = "welded";
-  await desk.switch("lab", "heater", { state: "off" });
-  await run(15 * SECOND_MS);
-  assert.equal((await shown()).problem, undefined, "its meter may lag");
-
-  await run(30 * SECOND_MS);
-  assert.match((await shown()).problem ?? "", problemPattern("relay-stuck"));
-});
-
 test("the plug of a removed Pi says that it needs a room", async (context) => {
   const { plug, lab, desk, run, shown } = await heatedByPlug(context, "shelly1");
   lab.kill();

@@ -2,8 +2,10 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { actuatorTable } from "#office/devices/actuators/tables";
+import { problemPattern } from "../../support/problems.ts";
 import { outcomeOf } from "../access/small-office.ts";
 import { labAndDesk } from "./lab-and-desk.ts";
+import { heatedByPlug } from "./plug-office.ts";
 
 test("while a heater's Pi is offline, only a request to switch it on is refused", async (context) => {
   const { office, lab, desk } = await labAndDesk(context);
@@ -33,4 +35,15 @@ test("the start of a heater's run is flushed to disk, so that a power cut can't 
 
   const start = writes.mock.calls.find(({ arguments: [, , row] }) => row?.state === "on");
   assert.equal(start?.arguments[3], "durable");
+});
+
+test("a plug that is off and still draws power is reported", async (context) => {
+  const { plug, desk, run, shown } = await heatedByPlug(context, "shelly-plus");
+  plug.fault = "welded";
+  await desk.switch("lab", "heater", { state: "off" });
+  await run(15 * SECOND_MS);
+  assert.equal((await shown()).problem, undefined, "its meter may lag");
+
+  await run(30 * SECOND_MS);
+  assert.match((await shown()).problem ?? "", problemPattern("relay-stuck"));
 });

@@ -77,3 +77,25 @@ test("an import that doesn't fit is refused as a whole", async (t) => {
   const shorter = await importInto(lab, [createSeries(todayMs - DAY_MS, todayMs, 22)]);
   assert.equal(shorter.outcome, "imported");
 });
+
+test("importing a file again changes nothing, unless the first import has lost blocks", async (t) => {
+  const { office, lab, hall, todayMs } = await startOffice(t);
+  const file = [createSeries(todayMs - 2 * DAY_MS, todayMs, 22)];
+  await importInto(lab, file);
+  assert.equal((await importInto(lab, file)).outcome, "already-imported");
+
+  hall.kill();
+  const { dataDir } = lab.context.config;
+  await office.wait(lab.stop());
+  const db = new Database(join(dataDir, "history.db"));
+  db.exec("DELETE FROM imported_blocks WHERE number = 1");
+  db.close();
+  await lab.start(dataDir);
+  await office.run(MINUTE_MS);
+
+  assert.equal((await importInto(lab, file)).outcome, "imported");
+  assert.deepEqual(
+    (await listImports(lab)).map(({ complete }) => complete),
+    [true],
+  );
+});
