@@ -115,7 +115,7 @@ function heat(one: Case, how: "by the week" | "constant") {
       unusedForMs: occupancy === "empty" ? bookingInMs : undefined,
       isWindowOpen: false,
     };
-    // A Pi notes the early start in the same way. `early-start.slow.test.ts` checks that it lasts.
+    // A Pi notes the early start in the same way. `early-start.test.ts` checks that it lasts.
     const aim = decideAim(THERMOSTAT, thermostat, { temperature: value, isHeating: false });
     isEarly = aim.state === "early";
     const decision: Decision = decide(policy, {
