@@ -1,11 +1,15 @@
 import assert from "node:assert/strict";
 import test from "node:test";
+import { MINUTE_MS } from "#base/time/time";
 import { BY_MQTT } from "#feature/author";
+import { AUDIT_LIMITS } from "#office/access/audit/retention";
 import { auditTable } from "#office/access/audit/tables";
+import { accessFeature } from "#office/access/feature";
 import type { AuditEventDocument } from "#office/access/schemas";
 import { passwordTable, tokenTable } from "#office/access/tables";
 import { phoneChange } from "#office/people/changes";
 import { targetTable } from "#office/rooms/tables";
+import { readSentences } from "../../support/audit-log.ts";
 import type { MemoryPi } from "../../support/memory-office.ts";
 import {
   agreed,
@@ -101,4 +105,30 @@ test("the system log records who changed a secret, but never the secret", async 
   const logged = JSON.stringify(mock.calls.map((call) => call.arguments));
   assert.match(logged, /device\/fan.*setting\/heartbeat/);
   assert.doesNotMatch(logged, /hush/);
+});
+
+test("failed sign-ins that wait for their turn are saved when the Pi stops", async (context) => {
+  const pi = await onePi(context);
+  const sender = { from: "office", ip: undefined, accepts: "", address: "10.0.0.7" } as const;
+  for (let attempt = 0; attempt < 30; attempt++) {
+    pi.use(accessFeature).failedSignIns.count(sender, "Nora");
+  }
+
+  await pi.office.wait(pi.stop());
+  await pi.start();
+  assert.match(String(await readSentences(pi)), /made 30 failed attempts/);
+});
+
+test("a Pi doesn't delete its own events in place of an offline Pi's", async (context) => {
+  const { office, lab, hall } = await twoPis(context);
+  for (let count = 0; count < 3; count++) await hall.call(SET_TARGET, { value: 20 });
+  await agreed(office);
+  hall.kill();
+
+  for (let count = 0; count < AUDIT_LIMITS.routine; count++) {
+    await lab.call(SET_TARGET, { value: 21 });
+  }
+  const before = await targetEvents(lab);
+  await office.run(2 * MINUTE_MS);
+  assert.deepEqual(await targetEvents(lab), before);
 });

@@ -1,8 +1,10 @@
-// Checks that an alarm outlasts a power cut, and the end of its silence. The longer stories are in
-// life.slow.test.ts.
+// Checks that an alarm outlasts a power cut and a silence, and reaches the history. The longer
+// stories are in life.slow.test.ts.
 
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
+import { EPISODES_PER_ALERT_MAX } from "#office/alerts/history/episodes";
+import type { ResolvedAlertDocument } from "#office/alerts/schemas";
 import { officeOf } from "../../integrations/alert-office.ts";
 import { alertsAt } from "./alert-office.ts";
 
@@ -41,4 +43,27 @@ test("the next leak is sent once its silence has been deleted", async (context) 
 
   await report(true);
   assert.match(String(await after(0.1)), /^Critical: .* water leak/);
+});
+
+test("an alert that keeps returning keeps its latest episodes", async (context) => {
+  const { pi, after, report } = await startWithSink(context);
+  await report(false);
+  await after(0.02);
+
+  const readLatest = async () => {
+    const past = await pi.call<ResolvedAlertDocument[]>("GET /v1/resolved-alerts");
+    return past
+      .map(({ resolved_at }) => resolved_at)
+      .sort()
+      .at(-1);
+  };
+  const ends = new Set<string | undefined>();
+  for (let episode = 0; episode <= EPISODES_PER_ALERT_MAX; episode++) {
+    for (const isWet of [true, false]) {
+      await report(isWet);
+      await after(0.02);
+    }
+    ends.add(await readLatest());
+  }
+  assert.equal(ends.size, EPISODES_PER_ALERT_MAX + 1);
 });

@@ -192,3 +192,24 @@ test("the protective rules outlive a new list of rules, but can be deleted", asy
   for (const id of PROTECTIVE_RULES) await pi.call(`DELETE /v1/rules/${id}`);
   assert.deepEqual(await readIds(), []);
 });
+
+test("a warm room without cooling or a motion sensor gets the rule's advice", async (context) => {
+  const { pi, after } = await startLab(context, { rules: { ac: READY_RULES.ac } });
+  for (let minute = 0; minute < 6; minute++) {
+    pi.measure(30);
+    await after(1);
+  }
+  assert.deepEqual(await after(0), [READY_RULES.ac.say]);
+});
+
+test("a rule for the number of people adds up the room's doors", async (context) => {
+  const crowded = { kind: "count", above: 10, severity: "warning", say: "Too many people." };
+  const { pi, after } = await startLab(context, { rules: { crowded } });
+  await pi.addDevices({ sensors: ["east", "west"].map((name) => ({ platform: "push", name })) });
+  await after(0.1);
+
+  for (const [sensor, value] of Object.entries({ east: 6, west: 7 })) {
+    await pi.call("POST /v1/readings", { sensor, kind: "count", value, passage: "in" });
+  }
+  assert.deepEqual(await after(0.1), [crowded.say]);
+});

@@ -198,3 +198,17 @@ test("a title that another Pi still shares is not shown while titles are off", a
   bookingsTable.set(any().context, "lab", { ...row, bookings: [MEETING] });
   assert.deepEqual(Object.keys((await shown())?.bookings[0] ?? {}), ["from", "to"]);
 });
+
+test("a room stays booked if people came, and have stepped out", async (context) => {
+  const { office, any, goTo, shown } = await withCalendar(context, 1, [MEETING]);
+  await goTo(10.25);
+  await any().addDevices({ sensors: [{ platform: "push", name: "motion" }] });
+  for (const value of [true, false]) {
+    await any().call("POST /v1/readings", { sensor: "motion", kind: "motion", value });
+    await office.run(SECOND_MS);
+  }
+
+  await office.run(25 * MINUTE_MS);
+  const { occupancy } = await any().call<RoomDocument>("GET /v1/rooms/lab");
+  assert.deepEqual([occupancy.occupied, (await shown())?.now], [false, "booked"]);
+});

@@ -2,10 +2,11 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { actuatorTable } from "#office/devices/actuators/tables";
+import { MemoryOffice } from "../../support/memory-office.ts";
 import { problemPattern } from "../../support/problems.ts";
 import { outcomeOf } from "../access/small-office.ts";
 import { labAndDesk } from "./lab-and-desk.ts";
-import { heatedByPlug } from "./plug-office.ts";
+import { ADDRESS, heatedByPlug } from "./plug-office.ts";
 
 test("while a heater's Pi is offline, only a request to switch it on is refused", async (context) => {
   const { office, lab, desk } = await labAndDesk(context);
@@ -46,4 +47,25 @@ test("a plug that is off and still draws power is reported", async (context) => 
 
   await run(30 * SECOND_MS);
   assert.match((await shown()).problem ?? "", problemPattern("relay-stuck"));
+});
+
+test('an "off" that arrives late still ends a press of the button', async (context) => {
+  const office = new MemoryOffice(context);
+  const plug = office.addPlug(ADDRESS, "tasmota");
+  const lab = await office.add("lab-0", "lab");
+  const desk = await office.add("desk-1", "desk");
+  const heater = { name: "heater", kind: "heating", platform: "tasmota", address: ADDRESS };
+  await lab.addDevices({ actuators: [{ ...heater, min_run_time: "0s" }] });
+  await office.run(15 * SECOND_MS);
+
+  desk.reachesPlugs = false;
+  const heal = office.partition([lab], [desk]);
+  await desk.switch("lab", "heater", { state: "off", forMs: HOUR_MS });
+  plug.press();
+  await office.run(7 * MINUTE_MS);
+  assert.equal(plug.isOn, true);
+
+  heal();
+  await office.run(MINUTE_MS);
+  assert.equal(plug.isOn, false);
 });

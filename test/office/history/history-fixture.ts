@@ -112,10 +112,13 @@ export class HistoryFixture {
     }
   }
 
-  /** Runs all due jobs to their end. */
-  runJobs(): void {
+  /** Runs all due jobs to their end, and calls `afterSlice` wherever they pause. */
+  runJobs(afterSlice = () => {}): void {
     this.recorder.check();
-    while (this.due.length > 0) this.due.splice(0, 1)[0]?.();
+    while (this.due.length > 0) {
+      this.due.splice(0, 1)[0]?.();
+      afterSlice();
+    }
   }
 
   async chart(fromMs: number, toMs: number, stepMs: number) {

@@ -85,3 +85,14 @@ test("a thermostat stays on for as long as its room has a heater", async (contex
   await pi.change([deviceTable.change("second"), third]);
   assert.deepEqual(await observe("third"), ["heat", "on"]);
 });
+
+test("a comfort temperature that comes with the mode for cooling isn't used for heating", async (context) => {
+  const { pi, observe } = await coldLab(context, [FIRST, { ...SECOND, kind: "cooling" }]);
+  await observe("first");
+  const set = async (update: object) =>
+    (await pi.call<ThermostatDocument>(THERMOSTAT, update)).comfort;
+
+  await set({ mode: "heat", comfort: 20 });
+  await set({ mode: "cool", comfort: 26 });
+  assert.equal(await set({ mode: "heat" }), 20);
+});
