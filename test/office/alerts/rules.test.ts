@@ -202,14 +202,20 @@ test("a warm room without cooling or a motion sensor gets the rule's advice", as
   assert.deepEqual(await after(0), [READY_RULES.ac.say]);
 });
 
-test("a rule for the number of people adds up the room's doors", async (context) => {
+test("a rule for the number of people adds up what two Pis counted during a partition", async (context) => {
   const crowded = { kind: "count", above: 10, severity: "warning", say: "Too many people." };
-  const { pi, after } = await startLab(context, { rules: { crowded } });
-  await pi.addDevices({ sensors: ["east", "west"].map((name) => ({ platform: "push", name })) });
-  await after(0.1);
+  const { office, pi, after } = await startLab(context, { rules: { crowded } });
+  const other = await office.add("door-pi", "lab");
+  const doors = Object.entries({ east: pi, west: other });
+  for (const [name, own] of doors) await own.addDevices({ sensors: [{ platform: "push", name }] });
+  await after(0.2);
 
-  for (const [sensor, value] of Object.entries({ east: 6, west: 7 })) {
-    await pi.call("POST /v1/readings", { sensor, kind: "count", value, passage: "in" });
+  const heal = office.partition([pi], [other]);
+  for (const [sensor, own] of doors) {
+    await own.call("POST /v1/readings", { sensor, kind: "count", value: 6, passage: "in" });
   }
-  assert.deepEqual(await after(0.1), [crowded.say]);
+  assert.deepEqual(await after(0.1), []);
+
+  heal();
+  assert.deepEqual(await after(0.5), [crowded.say]);
 });
