@@ -21,7 +21,7 @@ const CHANGING_FIELDS = ["value", "age_s", "in", "since"];
 
 /** The output to expect from each command of the command-line tool. */
 const OUTPUTS: Readonly<Record<string, RegExp>> = {
-  rooms: /^Kitchen .*\d\d\.\d/m,
+  rooms: /^Kitchen +1 +\d\d(\.\d)? °C/m,
   ask: /Meeting room.* \d\d/i,
   query: /^meeting-room +\d{3}/m,
   targets: /Lab.* 23/,
