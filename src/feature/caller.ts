@@ -78,6 +78,8 @@ export interface Rights {
   readonly floor?: string | undefined;
   /** If the API token is restricted to one building, it can only change rooms in this building. */
   readonly building?: string | undefined;
+  /** If the API token belongs to a script's device, it can only send that device's readings. */
+  readonly device?: string | undefined;
   /** When the session or the API token expires, in Unix milliseconds. */
   readonly expiresMs?: Millis | undefined;
 }

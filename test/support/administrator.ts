@@ -22,6 +22,7 @@ export interface TokenRequest {
   readonly role: Role;
   readonly room?: string;
   readonly floor?: string;
+  readonly device?: string;
   readonly expires_at?: string;
 }
 

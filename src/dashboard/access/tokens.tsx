@@ -3,6 +3,7 @@
 
 import { useState } from "preact/hooks";
 import type { NewTokenDocument, TokenDocument } from "#office/access/schemas";
+import type { DeviceDocument } from "#office/devices/schemas";
 import { lastingUrl } from "#office/status/shared/lasting-url";
 import type { LiveOffice } from "../connection/office.ts";
 import { ReadStatus } from "../connection/read-status.tsx";
@@ -44,8 +45,10 @@ export function Tokens({ office }: Props) {
 
   const nameOf = ({ name }: TokenDocument) => name;
   const roleOf = ({ role }: TokenDocument) => t(`roles.${role}`);
-  const placeOf = (token: TokenDocument) =>
-    token.room ? roomName(token.room) : floorTitle(token, tCommon) || tCommon("allRooms");
+  const placeOf = (token: TokenDocument) => {
+    if (token.device_name !== undefined) return t("oneDevice", { name: token.device_name });
+    return token.room ? roomName(token.room) : floorTitle(token, tCommon) || tCommon("allRooms");
+  };
   const expiryOf = ({ is_expired, expires_at }: TokenDocument) => {
     if (is_expired) return <Status tone="warning">{t("states.expired")}</Status>;
     return expires_at === null ? t("never") : format.date(expires_at);
@@ -142,6 +145,9 @@ function TokenForm({ office, created, cancel }: FormProps) {
     }),
     ...rooms.map(({ room }): Option => [JSON.stringify({ room }), roomName(room)]),
   ];
+  const scripts = (useRead<DeviceDocument[]>("/v1/devices").data ?? [])
+    .filter(({ platform }) => role === "push" && platform === "push")
+    .map(({ id, name }): Option => [JSON.stringify({ device: id }), t("oneDevice", { name })]);
   const expiries = EXPIRY_DAYS.map((days): Option => [`${days}`, t("inDays", { count: days })]);
 
   const submit = async ({ name = "", days, place = "{}" }: Fields) => {
@@ -172,7 +178,7 @@ function TokenForm({ office, created, cancel }: FormProps) {
       />
       <p class="muted">{t(`roleHelps.${role}`)}</p>
       {(role === "use" || role === "push") && (
-        <Choice label={t("place")} name="place" options={places} />
+        <Choice label={t("place")} name="place" options={[...places, ...scripts]} />
       )}
       <Choice label={t("expires")} name="days" options={[["", t("never")], ...expiries]} />
     </Form>

@@ -10,6 +10,8 @@ import { ROLES } from "#feature/caller";
 import { EXAMPLE_KEY } from "#feature/fields";
 import { keyOfParts, nodeKey, numberKey, textKey } from "#mesh/tables/keys";
 import { lwwMap } from "#mesh/tables/lww-map";
+import { DEVICE_ID_PATTERN } from "../devices/shared/device-id.ts";
+import { generationSchema } from "../settings/device-generations.ts";
 import { auditTable } from "./audit/tables.ts";
 import { accountName, EXAMPLE_ID, ID_PATTERN } from "./schemas.ts";
 
@@ -127,6 +129,13 @@ export const tokenTable = lwwMap({
     room: place,
     floor: place,
     building: place,
+    /**
+     * The ID of the only device for which the token may send readings. Pis with version 0.9.0
+     * ignore this field, and accept the token like any other one with the role "push".
+     */
+    device: v.optional(v.pipe(v.string(), v.regex(DEVICE_ID_PATTERN))),
+    /** Which of the devices that have had this ID is meant. The first one has no number. */
+    generation: v.optional(generationSchema),
     expiresMs: v.optional(wallMs),
     created: creationSchema,
   }),

@@ -207,7 +207,22 @@ function explainAge({ at, ageMs = 0 }: SentMeasurement & { ageMs?: Millis }, now
   );
 }
 
+/** Returns the only sensor for which the caller's token may send readings, if `sensor` means it. */
+function findTokenSensor(sensor: string, pushed: PushedSensors, tokenDevice: string): Device {
+  const found = pushed.match(sensor).find(({ id }) => id === tokenDevice);
+  if (found !== undefined) return found;
+
+  throw new Refused(
+    403,
+    `This API token can only send readings for the sensor "${tokenDevice}", but this reading is ` +
+      `for "${sensor}". Use another token, or choose its sensor with the field "sensor" or the ` +
+      "option --sensor.",
+  );
+}
+
 function findPushSensor({ sensor, room }: Address, pushed: PushedSensors, caller: Caller): Device {
+  if (caller.device !== undefined) return findTokenSensor(sensor, pushed, caller.device);
+
   const found = pushed.find(sensor, room);
   if (found.ok || meets(caller, "view")) return orRefuse(found);
 

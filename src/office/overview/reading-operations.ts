@@ -17,6 +17,7 @@ export const readingOperations: readonly Operation[] = [
     returns: pushedSchema,
     answers: {
       202: "The readings were accepted.",
+      403: "The token has the wrong role, or is limited to another device or place.",
       404: "The push sensor doesn't exist.",
       422:
         "A value, unit or time is invalid, a reading is too old, or the device is in another " +

@@ -56,13 +56,23 @@ export class PushedSensors implements Service {
     const withId = officeDevices(replica).get(idOrName);
     if (withId && isPushed(withId)) return ok(withId);
 
-    const all = listNamedDevices(replica).filter((device) => isPushed(device));
+    const all = this.list();
     const named = matchNamed(all, idOrName);
     const nearby = [
       named.filter((sensor) => sensor.room === room),
       named.filter(({ pi }) => pi === self),
     ];
     return findNamed(nearby.find(({ length }) => length === 1) ?? all, idOrName, "push sensor");
+  }
+
+  /** Returns the push sensor with this ID, or else all those with this name. */
+  match(idOrName: string): readonly Device[] {
+    const withId = officeDevices(this.devices.context.replica).get(idOrName);
+    return withId && isPushed(withId) ? [withId] : matchNamed(this.list(), idOrName);
+  }
+
+  private list() {
+    return listNamedDevices(this.devices.context.replica).filter((device) => isPushed(device));
   }
 
   /** Opens these sensors on this Pi, and resolves when it can accept their readings. */

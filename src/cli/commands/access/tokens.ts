@@ -35,6 +35,7 @@ export const commands = {
         "--building <building>",
         "allow changes in this building only, or specify the building for --floor",
       )
+      .option("--device <device>", "allow readings for this device only (for the push role)")
       .option("--expires <duration>", "how long the token is valid, such as 12h or 30d", "never")
       .action(run(create));
     action("remove", "revoke an API token", '"Wall screen"')
@@ -49,7 +50,8 @@ async function list(cli: Cli): Promise<void> {
   const tokens = await fetchTokens(cli);
   const zone = await cli.zone();
   const titleOf = await roomNames(cli);
-  const limitOf = ({ room, floor, building }: TokenDocument) =>
+  const limitOf = ({ room, floor, building, device_name }: TokenDocument) =>
+    device_name ??
     [room && titleOf(room), floor && `floor ${floor}`, building].filter(Boolean).join(", ");
 
   const table = cli.table(tokens, [
@@ -78,18 +80,19 @@ interface CreateOptions {
   readonly room?: string;
   readonly floor?: string;
   readonly building?: string;
+  readonly device?: string;
   readonly expires: string;
 }
 
 async function create(cli: Cli, name: string, options: CreateOptions): Promise<void> {
-  const { role, floor, building, expires } = options;
+  const { role, floor, building, device, expires } = options;
   const expires_at = expires === "never" ? null : await expiryAfter(cli, expires);
 
   // Fetch this before creating the token. If a request failed afterwards, the only copy of the
   // secret would be lost.
   const pi = await cli.api.self();
   const room = options.room && (await resolveTypedRoom(cli, options.room));
-  const body = { name, role, room, floor, building, expires_at };
+  const body = { name, role, room, floor, building, device, expires_at };
   const created = await cli.api.post("/v1/tokens", body, newTokenSchema);
 
   const isForDashboard = role === "view" || role === "use";
@@ -97,8 +100,11 @@ async function create(cli: Cli, name: string, options: CreateOptions): Promise<v
   const link = `${lastingUrl(cli.api.base, pi)}/#token=${created.token}`;
   const expiry =
     expires_at === null ? "never expires" : `expires on ${localTime(expires_at, pi.time_zone)}`;
+  const deviceNote = created.device_name
+    ? `It can only send readings for "${created.device_name}", and is revoked with that device.\n`
+    : "";
   const paragraphs = [
-    `Created the API token "${name}" with the role ${role}. It ${expiry}.\n` +
+    `Created the API token "${name}" with the role ${role}. It ${expiry}.\n${deviceNote}` +
       "Copy it now, because it won't be shown again. Treat it like a password.",
     `    ${created.token}`,
     'Send the token in the header "Authorization: Bearer TOKEN". On the command line, set ' +

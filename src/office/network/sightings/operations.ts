@@ -66,7 +66,7 @@ export const sightingOperations: readonly Operation<Network>[] = [
     answers: {
       // This is 200 because OpenWrt's wget treats 202 as an error.
       200: "The valid lines were accepted.",
-      403: "The token has the wrong role, or is limited to a room, a floor or another building.",
+      403: "The token has the wrong role, or is limited to a device, room, floor or other building.",
       409:
         "The setting `neighbours.record` is `none`, or the office already has " +
         `${REPORTERS_MAX} other reporters.`,
@@ -140,6 +140,13 @@ export const sightingOperations: readonly Operation<Network>[] = [
  * whole building or, if the report names none, the whole office.
  */
 function checkBuilding(caller: Caller, building: string | undefined): void {
+  if (caller.device !== undefined) {
+    throw new Refused(
+      403,
+      `This API token can only send readings for the sensor "${caller.device}". To report hosts, ` +
+        "use a token that isn't limited to a device.",
+    );
+  }
   if (reachesPlace(caller, { building })) return;
 
   throw new Refused(
