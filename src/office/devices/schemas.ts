@@ -47,6 +47,11 @@ export const deviceSchema = v.object({
     "The state of the device. A sensor is `waiting` until its first reading, and `stale` while " +
       "any of its readings is stale. `offline` means that its Pi is offline.",
   ),
+  stale_kinds: optionalField(
+    list(kind),
+    "The kinds for which a `stale` device only has stale readings. If the device no longer sends " +
+      "one of them, forget it with a setting such as `temperature: false`.",
+  ),
   problem: optionalField(
     v.string(),
     "A description of the problem and how to fix it. A low battery is reported here, but the " +

@@ -2,8 +2,11 @@
 // a hash of the settings that say what its device reads. Once those settings have changed, every Pi
 // can tell that the reading no longer counts, even if the Pi that wrote it is switched off.
 //
-// Each kind has its own hash, which leaves out the settings that can't affect that kind. A leak
-// sensor may only say "wet" once, so correcting its thermometer must not end its alert.
+// Each kind has its own hash, which leaves out the settings that can't affect that kind.
+//
+// The state of a leak sensor has no hash, and outlasts an edit. The sensor may only say "wet" once,
+// and a new topic or pin doesn't dry the floor. The state carries its device's generation instead,
+// so that a later device with the same ID doesn't inherit it.
 
 import { getOrCreate } from "#base/maps";
 import { oncePer } from "#base/once-per";
@@ -17,6 +20,7 @@ import { hashOf } from "#base/text/room-name";
 import type { SensorConfig } from "#firmware-bridge/catalogue";
 import { isCalibration } from "#firmware-bridge/sensors/filters/filters";
 import type { Replica } from "#mesh/protocol/replica/replica";
+import { generationTable, isForFormerDevice } from "../settings/device-generations.ts";
 import { type Device, officeDevices } from "./devices.ts";
 import { deviceOfSensor } from "./shared/device-id.ts";
 
@@ -24,8 +28,10 @@ import { deviceOfSensor } from "./shared/device-id.ts";
 export interface HashedReading {
   readonly sensor: string;
   readonly kind: Kind;
-  /** Version 0.8.0 didn't write this. */
+  /** Version 0.8.0 didn't write this. Version 0.9.0 also wrote it for leaks, where it is ignored. */
   readonly settingsHash?: number | undefined;
+  /** For a leak, the generation of its device. Version 0.9.0 didn't write this. */
+  readonly generation?: number | undefined;
 }
 
 /** A hash below this number takes three bytes in a record. */
@@ -52,10 +58,18 @@ const DEVICE_SETTINGS = [
   "discovery_id",
 ];
 
+/**
+ * These platforms only read the kind in their setting `kind`, so after a change of that setting, no
+ * "dry" could ever follow. On other platforms, a line of JSON can name its own kind.
+ */
+const SINGLE_KIND_PLATFORMS = ["gpio", "ads1115"];
+
 const knownHashes = oncePer((_: SensorConfig) => new Map<Kind, number>());
 
-/** Returns the hash of the settings that decide a device's readings of one kind. */
-export function hashSettings(config: SensorConfig, kind: Kind): number {
+/** Returns the hash of the settings that decide a device's readings of one kind. A leak has none. */
+export function hashSettings(config: SensorConfig, kind: Kind): number | undefined {
+  if (isAlarmKind(kind)) return undefined;
+
   return getOrCreate(knownHashes(config), kind, () => {
     const text = JSON.stringify(pickSettings(config, kind));
     return Number.parseInt(hashOf(text), 36) % HASH_LIMIT;
@@ -68,25 +82,36 @@ export function findSettingsHash(replica: Replica, sensor: string, kind: Kind): 
   return device?.role === "sensor" ? hashSettings(device.config, kind) : undefined;
 }
 
-/** Whether a reading was made with its device's present settings. */
+/** Returns the generation that a new leak state would get. Other kinds have none. */
+export function findGeneration(replica: Replica, sensor: string, kind: Kind): number | undefined {
+  if (!isAlarmKind(kind)) return undefined;
+  return generationTable.get(replica, deviceOfSensor(sensor)) ?? 0;
+}
+
+/** Whether a reading still counts with its device's present settings. */
 export function matchesSettings(replica: Replica, reading: HashedReading): boolean {
-  return matchesDevice(officeDevices(replica).get(deviceOfSensor(reading.sensor)), reading);
+  const device = officeDevices(replica).get(deviceOfSensor(reading.sensor));
+  return matchesDevice(replica, device, reading);
 }
 
 /** Does the same as `matchesSettings`, for a caller that has already looked up the device. */
 export function matchesDevice(
+  replica: Replica,
   device: Device | undefined,
-  { kind, settingsHash }: HashedReading,
+  { kind, settingsHash, generation }: HashedReading,
 ): boolean {
   if (device?.role !== "sensor") return true;
 
-  const { config } = device;
-  if (settingsHash !== undefined) return settingsHash === hashSettings(config, kind);
-
-  // Without a hash, a reading counts unless the settings rule out its kind. A leak still counts if
-  // another kind is chosen, because a line of JSON can name its own kind.
+  const { id, config } = device;
   if (config.leftOut?.includes(kind)) return false;
-  return isAlarmKind(kind) || (mappingOf(config).kind ?? kind) === kind;
+
+  const isChosenKind = (mappingOf(config).kind ?? kind) === kind;
+  if (isAlarmKind(kind)) {
+    if (generation !== undefined && isForFormerDevice(replica, id, generation)) return false;
+    return isChosenKind || !SINGLE_KIND_PLATFORMS.includes(config.platform);
+  }
+
+  return settingsHash === undefined ? isChosenKind : settingsHash === hashSettings(config, kind);
 }
 
 /** Picks the settings that affect one kind. JSON leaves out those that are undefined. */
@@ -96,8 +121,7 @@ function pickSettings(config: SensorConfig, kind: Kind): Values {
     ...Object.fromEntries(DEVICE_SETTINGS.map((name) => [name, settings[name]])),
     // A network device is still the same device when its IP address changes.
     address: settings.mac ?? settings.address,
-    // A sensor may only say "wet" once, so stating the kind that it already reads must keep that.
-    kind: isAlarmKind(kind) && settings.kind === kind ? undefined : settings.kind,
+    kind: settings.kind,
     fields: pickFields(settings, kind),
     chosenChannel: mappingOf(settings.channels)[kind],
     units: isState(kind) ? [] : pickUnits(kind, splitList(settings.unit as string | undefined)),
@@ -111,11 +135,7 @@ function pickFields(settings: Values, kind: Kind): readonly string[] | undefined
   if (typeof settings.field !== "string") return undefined;
 
   const findKind = (field: string) => readLabel(field.split(".").slice(-1))?.kind;
-  const fields = splitList(settings.field.toLowerCase()).filter(
-    (field) => settings.kind !== undefined || (findKind(field) ?? kind) === kind,
-  );
-
-  // The "wet" of any leak probe is real, so it doesn't matter which probes are chosen.
-  const areProbes = fields.length > 0 && fields.every((field) => findKind(field) === kind);
-  return isAlarmKind(kind) && areProbes ? undefined : fields.sort();
+  return splitList(settings.field.toLowerCase())
+    .filter((field) => settings.kind !== undefined || (findKind(field) ?? kind) === kind)
+    .sort();
 }

@@ -13,7 +13,7 @@ import { diagnosisOfFault, type Fault, fault, isOfType } from "#base/problems/fa
 import { type Problem, type ProblemSubject, problemOf } from "#base/problems/problem";
 import { problemSentence } from "#base/problems/sentence";
 import { mayKeepHeating } from "#base/readings/fail-safe";
-import { isKind } from "#base/readings/kind";
+import { compareKinds, isKind, type Kind } from "#base/readings/kind";
 import { isName } from "#base/readings/reading";
 import { failSafeOf } from "#firmware-bridge/actuators/catalogue";
 import type { Replica } from "#mesh/protocol/replica/replica";
@@ -42,7 +42,7 @@ import { deviceOfSensor } from "./shared/device-id.ts";
 import { isSignal } from "./shared/signal.ts";
 import { deviceProblemTable, heardTable, passwordTable } from "./tables.ts";
 
-type LatestReading = { readonly sensorKey: string; readonly stale: boolean };
+type LatestReading = { readonly sensorKey: string; readonly kind: Kind; readonly stale: boolean };
 
 /**
  * Returns the IDs of the devices for which some Pi reports a fault or a low battery. The result is
@@ -71,6 +71,8 @@ export function deviceDocuments(
     const warning = mayStayOn ? textsIn("en", "devices")("mayKeepHeating") : pinWarning(device);
     const where = describeWiring(device);
     const health = failure === undefined ? judgeReadings(device, byDevice.get(id)) : "failing";
+    const state = server === undefined ? "offline" : health;
+    const staleKinds = state === "stale" ? listStaleKinds(byDevice.get(id)) : [];
     return {
       id,
       name,
@@ -83,7 +85,8 @@ export function deviceDocuments(
       served_by_name: server === undefined ? null : nodeName(replica, server),
       ...(where !== undefined && { where }),
       adopted: isAdopted,
-      state: server === undefined ? "offline" : health,
+      state,
+      ...(staleKinds.length > 0 && { stale_kinds: staleKinds }),
       has_password: passwordTable.get(replica, id) !== undefined,
       ...reception,
       ...(shownFault && { problem: problemSentence(shownFault, "en") }),
@@ -98,6 +101,14 @@ function judgeReadings({ role }: Device, readings: readonly LatestReading[] = []
   if (role === "actuator") return "ok";
   if (readings.length === 0) return "waiting";
   return readings.some(({ stale }) => stale) ? "stale" : "ok";
+}
+
+/** Lists the kinds without any fresh reading. A device can have several sensors of one kind. */
+function listStaleKinds(readings: readonly LatestReading[] = []): Kind[] {
+  return [...groupBy(readings, ({ kind }) => kind)]
+    .filter(([, ofKind]) => ofKind.every(({ stale }) => stale))
+    .map(([kind]) => kind)
+    .sort(compareKinds);
 }
 
 /**

@@ -18,6 +18,7 @@ import { DAY_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { NodeContext } from "#mesh/node-context";
 import type { Entry } from "#mesh/protocol/replica/entry";
 import type { HeldEntry, OriginState } from "#mesh/protocol/replica/origin-state";
+import { findGeneration } from "./settings-hash.ts";
 import { type SampleRecord, sampleTable, sharedSamplesTable } from "./tables.ts";
 
 /** A valid reading from the sample of a sensor. */
@@ -106,6 +107,7 @@ function validateSample(sensor: string, sample: SampleRecord): StoredSample {
       pauses: reading.pauses,
       overdueMs: reading.overdueMs,
       settingsHash: reading.settingsHash,
+      generation: reading.generation,
       sensor,
       kind,
       key,
@@ -138,6 +140,7 @@ export function storedReading(
     stillMs,
     pauses: reading.pauses,
     settingsHash: reading.settingsHash,
+    generation: findGeneration(replica, sensor, kind),
     // A filter can hold a reading back until it is already overdue.
     overdueMs: overdueMs === Infinity ? undefined : overdueMs && Math.max(0, overdueMs),
   };

@@ -3,12 +3,17 @@ import test from "node:test";
 import type { Kind } from "#base/readings/kind";
 import { EXAMPLE_KEY } from "#feature/fields";
 import { parseDevice } from "#firmware-bridge/catalogue";
+import type { Replica } from "#mesh/protocol/replica/replica";
 import { hashSettings, matchesDevice } from "#office/devices/settings-hash";
 
 const TOPIC = { platform: "mqtt_sensor", topic: "lab/board" };
 const FIELDS = { ...TOPIC, field: "air.temp, leak" };
 const BOARD = { platform: "esphome", address: "192.0.2.60", mac: "A4:C1:38:00:00:01" };
+const PIN = { platform: "gpio", kind: "leak", pin: 5 };
 const KINDS = ["temperature", "leak"] as const;
+
+/** These readings name no generation, so the replica is never read. */
+const replica = {} as Replica;
 
 function createSensor(written: object) {
   const settings = { name: "Board", pi: EXAMPLE_KEY, ...written };
@@ -23,15 +28,15 @@ function listForgotten(settings: object, change: object): readonly Kind[] {
   const changed = createSensor({ ...settings, ...change });
   return KINDS.filter((kind) => {
     const settingsHash = hashSettings(config, kind);
-    return !matchesDevice(changed, { sensor: "board", kind, settingsHash });
+    return !matchesDevice(replica, changed, { sensor: "board", kind, settingsHash });
   });
 }
 
 test("a change to what a device reads forgets the kinds that it affects", () => {
-  assert.deepEqual(listForgotten(TOPIC, { topic: "hall/board" }), KINDS);
-  assert.deepEqual(listForgotten(TOPIC, { kind: "co2" }), KINDS);
-  assert.deepEqual(listForgotten(BOARD, { mac: "A4:C1:38:00:00:02" }), KINDS);
-  assert.deepEqual(listForgotten(FIELDS, { field: "air.temp" }), ["leak"]);
+  assert.deepEqual(listForgotten(TOPIC, { topic: "hall/board" }), ["temperature"]);
+  assert.deepEqual(listForgotten(TOPIC, { kind: "co2" }), ["temperature"]);
+  assert.deepEqual(listForgotten(BOARD, { mac: "A4:C1:38:00:00:02" }), ["temperature"]);
+  assert.deepEqual(listForgotten(FIELDS, { field: "air.temp" }), []);
 
   const corrections = [
     { unit: "F" },
@@ -61,25 +66,16 @@ test("other changes forget nothing", () => {
   assert.deepEqual(listForgotten({ platform: "bme280" }, { i2c_bus: 1 }), []);
 });
 
-test("a leak stays while its device still reads leak probes", () => {
-  const edits: readonly (readonly [object, object])[] = [
-    [{}, { field: "leak" }],
-    [{}, { field: "leak, temperature" }],
-    [{}, { kind: "leak" }],
-    [{ field: "leak1" }, { field: "leak1, leak2" }],
-  ];
-  for (const [settings, change] of edits) {
-    const forgotten = listForgotten({ ...TOPIC, ...settings }, change);
-    assert.ok(!forgotten.includes("leak"), JSON.stringify(change));
-  }
-
-  const door = { ...TOPIC, kind: "leak", field: "door" };
-  assert.ok(listForgotten(door, { field: "leak" }).includes("leak"));
+test("a leak only ends with an edit after which no state could follow", () => {
+  assert.deepEqual(listForgotten(TOPIC, { leak: false }), ["leak"]);
+  assert.deepEqual(listForgotten(PIN, { kind: "motion" }), KINDS);
+  assert.ok(!listForgotten(PIN, { pin: 6, inverted: true }).includes("leak"));
+  assert.ok(!listForgotten({ ...TOPIC, kind: "leak" }, { field: "door" }).includes("leak"));
 });
 
 test("a reading from version 0.8.0 counts unless the settings rule out its kind", () => {
   const counts = (settings: object, kind: Kind) =>
-    matchesDevice(createSensor(settings), { sensor: "board", kind });
+    matchesDevice(replica, createSensor(settings), { sensor: "board", kind });
 
   assert.ok(counts(FIELDS, "temperature"));
   assert.ok(counts({ ...TOPIC, kind: "temperature" }, "temperature"));
@@ -89,5 +85,13 @@ test("a reading from version 0.8.0 counts unless the settings rule out its kind"
 });
 
 test("the hash of unchanged settings stays the same in later versions", () => {
-  assert.equal(hashSettings(createSensor(FIELDS).config, "leak"), 269_410);
+  assert.equal(hashSettings(createSensor(FIELDS).config, "temperature"), 180_379);
+});
+
+test("a leak from version 0.9.0 counts, and a new one has no hash that 0.9.0 could reject", () => {
+  const stored = { sensor: "board", kind: "leak", settingsHash: 269_410 } as const;
+  for (const settings of [FIELDS, { ...FIELDS, topic: "hall/board" }]) {
+    assert.ok(matchesDevice(replica, createSensor(settings), stored));
+    assert.equal(hashSettings(createSensor(settings).config, "leak"), undefined);
+  }
 });

@@ -5,7 +5,7 @@ import { messageIn } from "#base/problems/rule-message";
 import type { FeatureContext } from "#feature/feature";
 import { isInTime, isWanted, needsTime, type RoomFacts, ruleTime } from "../../control/rules.ts";
 import { officeDevices } from "../../devices/devices.ts";
-import { findSettingsHash, matchesSettings } from "../../devices/settings-hash.ts";
+import { findGeneration, findSettingsHash, matchesSettings } from "../../devices/settings-hash.ts";
 import { countsForRoom } from "../../devices/shared/counting.ts";
 import { deviceOfSensor } from "../../devices/shared/device-id.ts";
 import { mountingOf } from "../../rooms/build-views.ts";
@@ -29,7 +29,10 @@ export function findCircumstances(
     roomRule: context.use(roomsFeature).ruleOf(room, rule.kind),
     meetsConditions: () => meetsConditions(context, rule, room),
     isAwaited: (breach) => isAwaited(context, rule, room, breach),
-    findSettingsHash: (sensorKey) => findSettingsHash(context.replica, sensorKey, rule.kind),
+    identifySource: (sensorKey) => ({
+      settingsHash: findSettingsHash(context.replica, sensorKey, rule.kind),
+      generation: findGeneration(context.replica, sensorKey, rule.kind),
+    }),
   };
 }
 
@@ -87,13 +90,13 @@ function meetsConditions({ use }: FeatureContext, rule: AlertingRule, room: stri
  * power cut or a failover.
  */
 function isAwaited(context: FeatureContext, rule: AlertingRule, room: string, breach: Breach) {
-  const { sensorKey, settingsHash } = breach;
+  const { sensorKey, settingsHash, generation } = breach;
   const rooms = context.use(roomsFeature);
   const id = deviceOfSensor(sensorKey);
   if (!officeDevices(context.replica).has(id) || rooms.isDeleted(room)) return false;
 
   // A sensor that has been set to read something else will never take its last value back.
-  const lastReading = { sensor: sensorKey, kind: rule.kind, settingsHash };
+  const lastReading = { sensor: sensorKey, kind: rule.kind, settingsHash, generation };
   if (!matchesSettings(context.replica, lastReading)) return false;
 
   const hasReading = rooms

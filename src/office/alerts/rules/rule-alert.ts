@@ -20,8 +20,9 @@ export function describeBreach(
   { use, replica }: FeatureContext,
   rule: AlertingRule,
   room: string,
-  { value, sensorKey, sensorCount, settingsHash, isStale }: Omit<Breach, "state" | "sinceMs">,
+  breach: Omit<Breach, "state" | "sinceMs">,
 ): Problem {
+  const { value, sensorKey, sensorCount, settingsHash, generation, isStale } = breach;
   const device = officeDevices(replica).get(deviceOfSensor(sensorKey))?.name ?? sensorKey;
   const figures = {
     rule: nameAlert(rule, sensorKey),
@@ -31,6 +32,7 @@ export function describeBreach(
     sensor: sensorKey,
     ...(sensorCount === 1 && { sensor_name: device }),
     ...(settingsHash !== undefined && { settings_hash: settingsHash }),
+    ...(generation !== undefined && { generation }),
     ...(isStale && { stale: 1 }),
   };
 
@@ -58,6 +60,7 @@ export function restoreBreach(
     // An alert only has a sensor's name if there was exactly one sensor. 2 stands for several.
     sensorCount: figures.sensor_name === undefined ? 2 : 1,
     settingsHash: typeof figures.settings_hash === "number" ? figures.settings_hash : undefined,
+    generation: typeof figures.generation === "number" ? figures.generation : undefined,
     isStale: true,
   };
 }

@@ -35,12 +35,15 @@ export async function startLab(context: TestContext, way: Way) {
   /** Returns what people see. `alerts` are the warnings and critical alerts about the lab. */
   async function look() {
     const { readings } = await heaterPi.call<RoomDocument>("GET /v1/rooms/lab");
-    const { state } = await heaterPi.call<DeviceDocument>(`GET /v1/devices/${SENSOR}`);
+    const { state, stale_kinds = [] } = await heaterPi.call<DeviceDocument>(
+      `GET /v1/devices/${SENSOR}`,
+    );
     const alerts = await heaterPi.call<AlertDocument[]>("GET /v1/alerts?room=lab");
     return {
       temperature: readings.temperature?.stale ? "stale" : readings.temperature?.value,
       leak: readings.leak?.value,
       sensor: state,
+      staleKinds: stale_kinds,
       heater: heaterPi.device("heater").state,
       alerts: alerts.filter(({ severity }) => severity !== "info").map(nameOf),
       alarms: alerts.filter(({ severity }) => severity === "critical").map(nameOf),

@@ -5,6 +5,8 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { PLATFORM_LIST } from "#firmware-bridge/sensors/drivers/catalogue";
+import { addressOf } from "#test/support/fakes/radio";
+import { zigbeeId } from "#test/support/fakes/zigbee";
 import { type Lab, startLab } from "./lab.ts";
 import { type Ability, WAYS } from "./ways.ts";
 
@@ -178,6 +180,48 @@ walk("a leak survives a rename, a move and a corrected thermometer", [], async (
 
   await lab.edit({ temperature: false });
   await lab.expect({ temperature: undefined, leak: true, alarms: ["leak"] });
+});
+
+const OTHER_SOURCES = {
+  path: "/dev/ttyACM7",
+  topic: "cellar/board",
+  discovery_id: zigbeeId(7),
+  mac: addressOf(7),
+};
+
+walk("a leak survives a change to what the device reads, and a restart", [], async (lab) => {
+  await lab.device.send({ temperature: 22.4, leak: true });
+  await lab.office.run(20 * SECOND_MS);
+  const [settings = {}] = lab.device.sensors;
+  const other = Object.entries(OTHER_SOURCES).find(([name]) => name in settings);
+  await lab.edit(other ? Object.fromEntries([other]) : lab.device.correction);
+  await lab.expect({ leak: true, alarms: ["leak"] }, "after the edit");
+
+  await lab.restart(MINUTE_MS);
+  await lab.office.run(3 * MINUTE_MS);
+  await lab.expect({ leak: true, alarms: ["leak"] }, "after a restart");
+});
+
+walk("a kind that a device no longer sends can be forgotten", ["text"], async (lab) => {
+  const sendHumidity = async (count: number) => {
+    for (let sent = 0; sent < count; sent++) {
+      await lab.device.sendLines?.(['{"humidity":40}']);
+      await lab.office.run(MINUTE_MS);
+    }
+  };
+  await lab.heaterPi.call("PATCH /v1/thermostats/lab", { mode: "off" });
+  await lab.repeat(22.4, 12);
+  await sendHumidity(20);
+  await lab.expect({ sensor: "stale", staleKinds: ["temperature"], alerts: ["reading-stale"] });
+
+  const healthy = { sensor: "ok" as const, staleKinds: [], alerts: [] };
+  await lab.edit({ temperature: false });
+  await lab.expect({ ...healthy, temperature: undefined }, "after the edit");
+
+  await lab.repeat(22.4, 1);
+  await sendHumidity(10);
+  await lab.expect({ ...healthy, temperature: undefined }, "after the same mistake");
+  assert.deepEqual(await lab.heaterPi.call("GET /v1/alerts?room=lab"), []);
 });
 
 async function expectPastLeak(lab: Lab, format: (items: readonly object[]) => string[]) {
