@@ -136,6 +136,14 @@ export function roleOf(platform: string): DeviceConfig["role"] {
   return Object.hasOwn(ACTUATOR_PLATFORMS, platform) ? "actuator" : "sensor";
 }
 
+/** Returns the settings that say what a device is used for, as opposed to which hardware it is. */
+export function roleSettingsOf(platform: PlatformName): readonly string[] {
+  if (roleOf(platform) === "actuator") return Object.keys(actuatorSettingsOf(platform));
+
+  const canBeContact = "mounted_on" in PLATFORMS[platform].settings;
+  return canBeContact ? ["counts_for_room", "mounted_on"] : ["counts_for_room"];
+}
+
 /** Returns a platform's discovery rules, or undefined if it is unknown or has no such rules. */
 export function discoverableOf(platform: unknown): DiscoveryRules | undefined {
   const name = NAMES.find((candidate) => candidate === platform);

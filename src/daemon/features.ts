@@ -20,6 +20,7 @@ import { officeFileFeature } from "#office/office-file/feature";
 import { overviewFeature } from "#office/overview/feature";
 import { peopleFeature } from "#office/people/feature";
 import { privacyFeature } from "#office/privacy/feature";
+import { referencesFeature } from "#office/references/feature";
 import { reportFeature } from "#office/report/feature";
 import { roomsFeature } from "#office/rooms/feature";
 import { sensorsFeature } from "#office/sensors/feature";
@@ -54,6 +55,7 @@ export const FEATURES: readonly Feature<unknown, BackupContext>[] = [
   statusFeature,
   controlFeature,
   updatesFeature,
+  referencesFeature,
   overviewFeature,
   alertsFeature,
   conflictsFeature,

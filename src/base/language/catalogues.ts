@@ -17,6 +17,7 @@ export interface Catalogues {
   "actuator-reasons": typeof import("../../locales/en/actuator-reasons.json");
   "problem-titles": typeof import("../../locales/en/problem-titles.json");
   problems: typeof import("../../locales/en/problems.json");
+  references: typeof import("../../locales/en/references.json");
   refusals: typeof import("../../locales/en/refusals.json");
   settings: typeof import("../../locales/en/settings.json");
   "thermostat-states": typeof import("../../locales/en/thermostat-states.json");

@@ -34,7 +34,6 @@ export type MistakeType =
   | "rule-without-limit"
   | "rule-without-condition"
   | "secret-moved"
-  | "no-measurement"
   | "secret-gone"
   | "no-username"
   | "no-broker"

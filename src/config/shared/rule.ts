@@ -55,4 +55,6 @@ export interface Rule {
   readonly severity?: Severity;
   /** The actuators to switch on: a kind such as `light`, or the ID of one device. */
   readonly switch?: string;
+  /** Replaces `switch` if that device has been removed, and another one now has its ID. */
+  readonly formerSwitch?: string;
 }

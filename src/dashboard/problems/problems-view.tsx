@@ -2,6 +2,8 @@
 //
 // A `ProblemGroup` is one row of the table, with either a single alert or many similar ones.
 
+import { userOfAlert } from "#base/problems/dependent-name";
+import { settingsPageOf } from "#base/problems/problem-types";
 import { lazy } from "../parts/lazy.tsx";
 import "./problems.css";
 import { useState } from "preact/hooks";
@@ -9,7 +11,6 @@ import { optionalText } from "#base/language/optional-text";
 import { isOfType } from "#base/problems/fault";
 import { SEVERITIES } from "#base/problems/order";
 import type { Problem } from "#base/problems/problem";
-import { rulesOf } from "#base/problems/problem-types";
 import { messageIn } from "#base/problems/rule-message";
 import { withoutFullStop } from "#base/problems/sentence";
 import { shortenList } from "#base/text/shorten-list";
@@ -305,8 +306,9 @@ function searchText(problem: Problem, locale: Locale): string {
 /** Returns the link to the page where someone can fix the problem, or learn more about it. */
 function hrefOf(problem: Problem): string {
   const { kind, id, name } = problem.subject;
-  const { settingsPage } = rulesOf(problem.type);
+  const settingsPage = settingsPageOf(problem);
   if (settingsPage !== undefined) return settingsHref(settingsPage);
+  if (problem.type === "reference-broken") return deviceHref(userOfAlert(problem.figures).id);
   if (problem.type === "changes-lost") return PROBLEMS_HREF;
   if (kind === "pi") return piHref(id);
   if (kind === "device") return deviceHref(id);

@@ -29,6 +29,7 @@ import { settingsFeature } from "../settings/feature.ts";
 import { officeWeek } from "../settings/week.ts";
 import type { Booking } from "./feed/messages.ts";
 import { FeedFetcher, isCovered } from "./fetcher.ts";
+import { CALENDAR_REFERENCES } from "./references.ts";
 import * as schemas from "./schemas.ts";
 import { calendarTable } from "./tables.ts";
 
@@ -46,6 +47,7 @@ const roomParams = v.object({ room: roomParameter });
 export const calendarsFeature: Feature<Calendars> = {
   tag: "Calendars",
   tables: [calendarTable, bookingsTable],
+  references: CALENDAR_REFERENCES,
   schemas,
   operations: [
     ...listOperations({

@@ -17,7 +17,6 @@ import { CLAIMS, rowsOf } from "../devices/actuators/tables.ts";
 import { type ActuatorDevice, isInNetwork, servingPi } from "../devices/devices.ts";
 import { devicesFeature } from "../devices/feature.ts";
 import { offlineNodes } from "../nodes/contact.ts";
-import { roomsFeature } from "../rooms/feature.ts";
 import { labelOf } from "../rooms/identity/namesakes.ts";
 import { allOwnDevices, equipmentByRoom, ownDevices, roomsOf } from "../rooms/targets/equipment.ts";
 import type { RoomView } from "../rooms/views.ts";
@@ -171,17 +170,10 @@ export function findRoomNeed(
   return { kind, room, temperature: roomThermostat.temperature, setpoint: roomThermostat.setpoint };
 }
 
-/** Returns a fault if a device's `for_rooms` setting is invalid. */
-export function sharingFault(
-  { use }: FeatureContext,
-  { kind, for_rooms }: ActuatorDevice["config"],
-): Fault | undefined {
-  if (for_rooms === undefined) return undefined;
-  if (kind !== "heating" && kind !== "cooling") return fault("sharing-impossible");
-
-  const rooms = use(roomsFeature).known();
-  const unknown = for_rooms.find((key) => !rooms.some(({ room }) => room === key));
-  return unknown === undefined ? undefined : fault("shared-room-unknown", { room: unknown });
+/** Returns a fault if a device that neither heats nor cools is shared between rooms. */
+export function sharingFault({ kind, for_rooms }: ActuatorDevice["config"]): Fault | undefined {
+  const canBeShared = kind === "heating" || kind === "cooling";
+  return for_rooms === undefined || canBeShared ? undefined : fault("sharing-impossible");
 }
 
 /** Returns the policy and facts of one room's thermostat, and records a new early start. */

@@ -3,8 +3,9 @@
 
 import type { Change } from "#base/change";
 import { takePassword } from "#firmware-bridge/actuators/url-password";
+import { parseDevice } from "#firmware-bridge/catalogue";
 import type { Replica } from "#mesh/protocol/replica/replica";
-import { isDeletedDevice } from "./devices.ts";
+import { type Device, isDeletedDevice, officeDevices } from "./devices.ts";
 import type { DeviceSettings } from "./schemas.ts";
 import { toStoredSettings } from "./stored-settings.ts";
 import { deviceTable, passwordTable } from "./tables.ts";
@@ -44,8 +45,7 @@ export function enteredDeviceChanges(
 }
 
 /**
- * Returns the IDs of the devices that these changes remove, so that each feature can delete its
- * data about them.
+ * Returns the IDs of the devices that these changes remove, whose parts must be deleted too.
  *
  * It also includes a deleted device's ID that is now being reused. The Pi that deleted the old
  * device may not have known about all of its data, and the new device must not inherit the rest.
@@ -55,4 +55,20 @@ export function endedDevices(changes: readonly Change[], replica: Replica): stri
     .writtenBy(changes)
     .filter(({ key, value }) => value === undefined || isDeletedDevice(replica, key))
     .map(({ key }) => key);
+}
+
+/** Returns all devices by ID, as they will be once these changes are stored. */
+export function predictDevices(
+  changes: readonly Change[],
+  replica: Replica,
+): ReadonlyMap<string, Device> {
+  const devices = new Map(officeDevices(replica));
+  for (const { key: id, value: settings } of deviceTable.writtenBy(changes)) {
+    devices.delete(id);
+    if (settings === undefined) continue;
+
+    const parsed = parseDevice(id, settings);
+    if (parsed.ok) devices.set(id, { ...parsed.value, id, settings, isAdopted: true });
+  }
+  return devices;
 }

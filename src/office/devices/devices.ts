@@ -197,6 +197,11 @@ export function isPushed(device: Device | undefined): boolean {
   return device?.config.platform === "push";
 }
 
+/** Whether only the device's own Pi can serve it, so that it stops when that Pi is removed. */
+export function needsOwnPi(device: Device): boolean {
+  return !isInNetwork(device) && !isPushed(device);
+}
+
 /** Returns the Pis that have received readings for each push sensor, apart from its own Pi. */
 export const pushedPis = ofTables([pushedTable], (replica) => {
   const byDevice = [...groupBy(pushedTable.rows(replica), ({ key }) => key)];

@@ -11,7 +11,7 @@ import { roomChange } from "../rooms/changes.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { findRoom } from "../rooms/find-room.ts";
 import { planRoomAddition, planRoomDeletion } from "../rooms/room-lifecycle.ts";
-import { knownView } from "../rooms/room-of-request.ts";
+import { knownRoom, knownView } from "../rooms/room-of-request.ts";
 import { newRoomBody, roomDocument, roomSchema, roomSettingsBody } from "../rooms/schemas.ts";
 import type { RoomDetails } from "../rooms/views.ts";
 import type { RoomOverview } from "./rooms.ts";
@@ -77,7 +77,7 @@ export const roomDocumentOperations: readonly Operation<{ rooms: RoomOverview }>
   }),
   operation({
     at: "DELETE /v1/rooms/{room}",
-    summary: "Delete a room and its targets, rules, calendar and API tokens, but keep its history",
+    summary: "Delete a room and its targets, calendar and API tokens, but keep its history",
     needs: "admin",
     params: roomParams,
     query: v.strictObject({
@@ -93,10 +93,11 @@ export const roomDocumentOperations: readonly Operation<{ rooms: RoomOverview }>
     },
     versionOf: ({ params }, { rooms }) => settingsOf(params.room, rooms),
     run: async ({ params, query, caller, context }, { rooms }) => {
-      const { changes } = planRoomDeletion(
-        knownView(params.room, rooms),
-        context.use(roomsFeature),
-      );
+      const key = knownRoom(params.room, context.use(roomsFeature));
+      const changes = rooms
+        .known()
+        .filter(({ room }) => room === key)
+        .map(planRoomDeletion);
       if (query.dry_run === "yes") await caller.check(changes);
       else await caller.change(changes);
     },

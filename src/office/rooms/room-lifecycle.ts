@@ -7,7 +7,6 @@
 
 import type { Change } from "#base/change";
 import { refusal } from "#base/problems/refusals";
-import { roomKey } from "#base/text/room-name";
 import { Refused } from "#feature/operation";
 import type { NodeContext } from "#mesh/node-context";
 import type { Replica } from "#mesh/protocol/replica/replica";
@@ -17,8 +16,6 @@ import { deviceTable } from "../devices/tables.ts";
 import { unreachedNodes } from "../nodes/contact.ts";
 import { nodeName, roomOfNode } from "../nodes/node-views.ts";
 import { piTable } from "../nodes/tables.ts";
-import { settingRemoval } from "../settings/changes.ts";
-import { settingsTable } from "../settings/tables.ts";
 import { roomChange } from "./changes.ts";
 import { haveSameName } from "./find-room.ts";
 import { findUnambiguousRoom } from "./identity/ambiguity.ts";
@@ -31,9 +28,8 @@ import {
 } from "./identity/namesakes.ts";
 import { parseNameAndPlace } from "./identity/new-room.ts";
 import type { NewRoom } from "./schemas.ts";
-import { roomDocument } from "./schemas.ts";
-import { keptRoomTable, placeTable, roomTable } from "./tables.ts";
-import type { FullRoomView, KnownRoom } from "./views.ts";
+import { keptRoomTable, roomTable } from "./tables.ts";
+import type { KnownRoom } from "./views.ts";
 
 /** The part of the running feature that this file needs. */
 interface KnownRooms {
@@ -43,7 +39,7 @@ interface KnownRooms {
   isDeleted(key: string): boolean;
 }
 
-/** The key of a room, and the changes that add or delete it. */
+/** The key of a room, and the changes that add it. */
 export interface RoomChanges {
   readonly room: string;
   readonly changes: readonly Change[];
@@ -160,7 +156,7 @@ export function newRoomKey(name: string, place: RoomPlace, rooms: KnownRooms): s
  */
 export function planRoomAddition(wanted: NewRoom, rooms: KnownRooms): RoomChanges {
   const room = newRoomKey(wanted.name, wanted, rooms);
-  return { room, changes: [...clearingChanges(room, rooms), roomChange({ room }, wanted)] };
+  return { room, changes: [roomChange({ room }, wanted)] };
 }
 
 /**
@@ -177,7 +173,7 @@ export function findOrAddRoom(text: string, rooms: KnownRooms): RoomChanges {
   const { name, ...place } = parseNameAndPlace(text, rooms.known());
   const room = newRoomKey(name, place, rooms);
   const added = roomChange({ room }, room === name ? place : { name, ...place });
-  return { room, changes: [...clearingChanges(room, rooms), added] };
+  return { room, changes: [added] };
 }
 
 /**
@@ -190,46 +186,23 @@ export function checkNotDeleted(text: string, rooms: Pick<KnownRooms, "isDeleted
   throw new Refused(404, refusal("room-deleted", { name: text }));
 }
 
-/** Returns the changes that delete a room. Its name and floor are kept for past reports. */
-export function planRoomDeletion(view: FullRoomView, rooms: KnownRooms): RoomChanges {
-  const { room } = view;
-  checkEmpty(room, rooms);
-
-  // Store the room's current settings again, marked as deleted.
-  const { key, value } = roomChange(roomDocument(view), {});
-  const deleted = { key, value: { ...Object(value), deleted: true } };
-  return {
-    room,
-    changes: [deleted, ...clearingChanges(room, rooms), ...ruleRemovals(room, rooms)],
-  };
-}
-
-/** Returns the changes that remove the rules that only apply to this room. */
-function ruleRemovals(room: string, { context }: KnownRooms): Change[] {
-  return settingsTable.rows(context.replica).flatMap(({ key, value }) => {
-    const named: unknown = Object(value.value).room;
-    const isForRoom =
-      key.startsWith("rules.") && typeof named === "string" && roomKey(named) === room;
-    return isForRoom ? settingRemoval(key) : [];
-  });
+/** Returns the change that deletes a room. Its name and floor are kept for past reports. */
+export function planRoomDeletion(room: KnownRoom): Change {
+  const { key, value } = roomChange(room, {});
+  return { key, value: { ...Object(value), deleted: true } };
 }
 
 /**
- * Returns the changes that delete a room's data, such as its targets, from all editable tables (LWW
- * maps). The floor plan's `placeTable` uses the room itself as its key, whereas the other tables
- * have a `room` field in their keys.
+ * Returns the keys of the rooms that these changes delete, whose parts must be deleted too.
+ *
+ * It also includes a deleted room's key that is now being reused. The Pi that deleted the old room
+ * may not have known all of its parts, and the new room must not inherit the rest.
  */
-function clearingChanges(room: string, { context }: KnownRooms): Change[] {
-  const { replica, mesh } = context;
-  const keys = mesh.tables.lwwMaps.flatMap((table) =>
-    table
-      .rows(replica)
-      .filter(({ key }) => (table.name === placeTable.name ? key : Object(key).room) === room)
-      .map(({ key }) => table.entryKey(key)),
-  );
-
-  // A change without a value deletes the row.
-  return keys.map((key) => ({ key }));
+export function endedRooms(changes: readonly Change[], rooms: KnownRooms): string[] {
+  return roomTable
+    .writtenBy(changes)
+    .filter(({ key, value }) => value?.deleted || (value !== undefined && rooms.isDeleted(key)))
+    .map(({ key }) => key);
 }
 
 /**

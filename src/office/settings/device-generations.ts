@@ -1,9 +1,8 @@
 // Tells apart the devices that have had the same ID, one after another. The first is generation 0.
 //
-// Deleting a device also deletes its rules and manual overrides, but only those that this Pi knows.
-// Suppose that someone deletes `heater` and adds a new `heater` during a network partition. A rule
-// for the old device can still arrive from the other side, and must not switch the new one. Each
-// rule and override therefore names the generation that it is meant for.
+// Suppose that someone removes `fan`, and later adds another device as `fan`. The old device's rules
+// are still there, and after a network partition its manual override can be too. They must not
+// switch the new device, so each names the generation that it is meant for.
 
 import * as v from "valibot";
 import { ACTUATOR_KINDS } from "#base/readings/actuator";

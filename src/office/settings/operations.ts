@@ -11,7 +11,7 @@ import { meets } from "#feature/caller";
 import { list, textParameter } from "#feature/fields";
 import { type Call, encodedJson, type Operation, operation, Refused } from "#feature/operation";
 import { filterByRooms } from "#feature/place-filter";
-import { ruleChange, settingChanges } from "./changes.ts";
+import { renewRules, ruleChange, settingChanges } from "./changes.ts";
 import {
   type RuleDocument,
   ruleBody,
@@ -138,7 +138,9 @@ function settingsFor({ caller, context }: Call): SettingsDocument {
 }
 
 function applyPatch(call: Call, patch: Values): Promise<void> {
-  return call.caller.change(settingChanges(settingsFor(call), patch, call.context.random));
+  const { replica, random } = call.context;
+  const changes = settingChanges(settingsFor(call), patch, random);
+  return call.caller.change([...renewRules(replica, patch.rules), ...changes]);
 }
 
 function rulesFor(call: Call): RuleDocument[] {

@@ -13,6 +13,7 @@ import type { Feature } from "#feature/feature";
 import { liveList } from "#feature/live-list";
 import { checkComfortChanges } from "./comfort-changes.ts";
 import { checkThermostatChanges, thermostatOperations } from "./operations.ts";
+import { THERMOSTAT_REFERENCES } from "./references.ts";
 import * as schemas from "./schemas.ts";
 import { earlyStartTable } from "./tables.ts";
 import { Thermostats } from "./thermostats.ts";
@@ -20,6 +21,7 @@ import { Thermostats } from "./thermostats.ts";
 export const thermostatsFeature: Feature<Thermostats> = {
   tag: "Thermostats and switching",
   tables: [earlyStartTable],
+  references: THERMOSTAT_REFERENCES,
   schemas,
   operations: thermostatOperations,
   live: [

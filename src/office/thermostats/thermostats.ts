@@ -94,7 +94,11 @@ export class Thermostats {
     const equipment = equipmentByRoom(this.context.replica).get(room);
     const isMeasured = readings.some(({ kind, stale }) => kind === "temperature" && !stale);
     if (equipment === undefined || isMeasured || this.isOutOfReach(equipment)) return false;
+    return this.needsThermometer(room, equipment);
+  }
 
+  /** Whether a room's thermostat is on, and pauses if the room's temperature is unknown. */
+  needsThermometer(room: string, equipment: Equipment): boolean {
     const { mode } = this.choices.of(room, equipment);
     return mode !== "off" && !usesOwnThermometer(equipment, mode);
   }

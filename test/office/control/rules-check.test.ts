@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { textsIn } from "#base/language/translate";
-import { fault } from "#base/problems/fault";
 import { localTime, WEEKDAYS, type WrittenHours } from "#base/time/week";
 import { RULE_DAYS } from "#config/shared/rule";
 import type { AlertDocument } from "#office/alerts/schemas";
@@ -18,28 +17,24 @@ const HEATER = { actuators: [{ ...AT_ONCE, name: "heater", kind: "heating" }] };
 async function problemWith(pi: MemoryPi, rule: object) {
   await pi.setOffice({ rules: { cold: { kind: "temperature", below: 7, ...rule } } });
   const alerts = await pi.call<AlertDocument[]>("GET /v1/alerts");
-  return faultsOf(alerts, "rule-ignored");
+  return faultsOf(alerts, "reference-broken").map(({ figures }) => figures.why);
 }
 
 test("a rule that matches no device is reported as a problem", async (context) => {
   const pi = await new MemoryOffice(context).add("lab-0", "lab", LAMP);
+  await pi.call("POST /v1/rooms", { name: "Hall" });
+  pi.measure(20);
   assert.deepEqual(await problemWith(pi, { switch: "lamp" }), []);
-  assert.deepEqual(await problemWith(pi, { switch: "lmp" }), [
-    fault("rule-ignored", { device: "lmp" }),
-  ]);
+  assert.deepEqual(await problemWith(pi, { switch: "lmp" }), ["no-device"]);
   assert.deepEqual(await problemWith(pi, { switch: "light", room: "lab" }), []);
-  assert.deepEqual(await problemWith(pi, { switch: "light", room: "hall" }), [
-    fault("rule-ignored", { device: "light" }),
-  ]);
+  assert.deepEqual(await problemWith(pi, { switch: "light", room: "hall" }), ["no-switch"]);
 });
 
-test("a rule for a heater is refused, or reported as ignored if the heater is added later", async (context) => {
+test("a rule for a heater is refused, or reported if the heater is added later", async (context) => {
   const pi = await new MemoryOffice(context).add("lab-0", "lab");
   await problemWith(pi, { switch: "heater" });
   await pi.addDevices(HEATER);
-  assert.deepEqual(await problemWith(pi, { switch: "heater" }), [
-    fault("rule-ignored", { device: "heater" }),
-  ]);
+  assert.deepEqual(await problemWith(pi, { switch: "heater" }), ["has-thermostat"]);
   await assert.rejects(problemWith(pi, { below: 8 }), /rules\.cold\.switch" .*thermostat/);
   await pi.setOffice({ rules: { cold: null } });
 });

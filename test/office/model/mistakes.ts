@@ -23,8 +23,8 @@ export const MISTAKES: Record<string, Mistake & { readonly fault: RegExp }> = {
   },
   "a new device inherits the rules of a deleted one": {
     file: "src/office/control/changes.ts",
-    from: "if (ended.length === 0) return [];",
-    to: "return [];",
+    from: ".filter((id) => isDeletedDevice(replica, id));",
+    to: ".filter(() => false);",
     fault: /^(undeleted|on unasked):/,
   },
   "an edit undoes a concurrent deletion": {

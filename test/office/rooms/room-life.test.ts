@@ -126,7 +126,7 @@ test("a room deleted in a partition survives if the other side adds a device, bu
   assert.deepEqual((await add(left, "Attic")).targets, {});
 });
 
-test("deleting a room deletes its rules, and keeps the other rules", async (context) => {
+test("deleting a room keeps its rules, which go on naming it", async (context) => {
   const pi = await new MemoryOffice(context).add("lab-pi", "lab");
   await add(pi, "Attic");
   const rule = { kind: "co2", above: 900, say: "Open a window." };
@@ -142,5 +142,5 @@ test("deleting a room deletes its rules, and keeps the other rules", async (cont
   assert.deepEqual(roomsOfRules().sort(), ["attic", "attic", "lab"]);
 
   await pi.call("DELETE /v1/rooms/attic");
-  assert.deepEqual(roomsOfRules(), ["lab"]);
+  assert.deepEqual(roomsOfRules().sort(), ["attic", "attic", "lab"]);
 });

@@ -7,7 +7,7 @@ import { roomsFeature } from "#office/rooms/feature";
 import type { RoomTargetDocument } from "#office/rooms/schemas";
 import { thermostatsFeature } from "#office/thermostats/feature";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
-import { sentenceOf } from "../../support/problems.ts";
+import { faultsOf, sentenceOf } from "../../support/problems.ts";
 import { BOILER, COOLER, HEATER, heatedLab, VISITOR } from "./heated-office.ts";
 
 test("a room can have its own hours, and is also heated outside them while it is occupied", async (context) => {
@@ -146,6 +146,10 @@ test("sharing a lamp, or sharing a boiler with an unknown room, is reported as a
   const actuators = await desk.call<ActuatorDocument[]>("GET /v1/actuators");
   assert.deepEqual(
     actuators.flatMap(({ problem }) => problem ?? []),
-    [sentenceOf("shared-room-unknown", { room: "hall" }), sentenceOf("sharing-impossible")],
+    [sentenceOf("sharing-impossible")],
   );
+
+  const [broken, ...others] = faultsOf(await desk.call("GET /v1/alerts"), "reference-broken");
+  assert.deepEqual([broken?.figures.user, broken?.figures.why], ["device/boiler", "no-room"]);
+  assert.deepEqual(others, []);
 });

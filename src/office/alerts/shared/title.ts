@@ -2,6 +2,7 @@
 
 import type { LanguageCode } from "#base/language/languages";
 import { textsIn } from "#base/language/translate";
+import { describeBrokenUser } from "#base/problems/dependent-name";
 import type { Problem } from "#base/problems/problem";
 import { isProblemType } from "#base/problems/problem-types";
 import { messageIn } from "#base/problems/rule-message";
@@ -17,5 +18,6 @@ export function problemTitle(
 
   // A rule's title uses its message, such as "Open a window". Other titles ignore `say`.
   const say = type === "rule" && withoutFullStop(messageIn(language, String(figures.say)));
-  return textsIn(language, "problem-titles")(type, { name: subject.name, say });
+  const user = type === "reference-broken" && describeBrokenUser(figures, language);
+  return textsIn(language, "problem-titles")(type, { name: subject.name, say, user });
 }

@@ -13,6 +13,7 @@ import type { Replica } from "#mesh/protocol/replica/replica";
 import { isDeletedDevice } from "../../devices/devices.ts";
 import { listNamedDevices } from "../../devices/find-device.ts";
 import { deviceTable } from "../../devices/tables.ts";
+import { isForFormerDevice, switchedDevice } from "../../settings/device-generations.ts";
 import { settingsTable } from "../../settings/tables.ts";
 import { findRoom } from "../find-room.ts";
 import type { Rooms } from "../office-rooms.ts";
@@ -95,9 +96,12 @@ export function resolveWaitingRules(changes: readonly Change[], office: Rooms): 
 
   const rooms = roomsAfter(changes, office.known());
   const keys = new Set([...office.known(), ...rooms].map(({ room }) => room));
-  return settingsTable.rows(office.context.replica).flatMap(({ key, value: { value } }) => {
+  const { replica } = office.context;
+  return settingsTable.rows(replica).flatMap(({ key, value: { value, generation } }) => {
     const entryKey = settingsTable.entryKey(key);
     if (!key.startsWith("rules.") || written.has(entryKey) || !isMapping(value)) return [];
+    // Storing such a rule again would make it switch the new device, which only a person may decide.
+    if (isForFormerDevice(replica, switchedDevice(value) ?? "", generation)) return [];
 
     const { room: text } = value;
     // Skip a rule that already refers to a room by its key, even if that room has been deleted.

@@ -4,9 +4,8 @@
 // Calling `thermostatTable.change(key)` without a value builds a change that deletes the mode.
 
 import type { Change } from "#base/change";
-import { parseDevice } from "#firmware-bridge/catalogue";
 import type { Replica } from "#mesh/protocol/replica/replica";
-import { officeDevices } from "../../devices/devices.ts";
+import { predictDevices } from "../../devices/changes.ts";
 import { deviceTable } from "../../devices/tables.ts";
 import { piTable } from "../../nodes/tables.ts";
 import { type Equipment, equipmentByRoom, groupEquipment, resolveMode } from "./equipment.ts";
@@ -52,17 +51,8 @@ function predictEquipment(
   const piRooms = new Map(piTable.writtenBy(changes).map(({ key, value }) => [key, value?.room]));
   if (written.length === 0 && piRooms.size === 0) return equipmentByRoom(replica);
 
-  const devices = new Map(officeDevices(replica));
-  for (const { key: id, value: settings } of written) {
-    devices.delete(id);
-    if (settings === undefined) continue;
-
-    const parsed = parseDevice(id, settings);
-    if (parsed.ok) devices.set(id, { ...parsed.value, id, settings, isAdopted: true });
-  }
-
   // A device that has no room of its own moves with its Pi.
-  const placed = [...devices.values()].map((device) => {
+  const placed = [...predictDevices(changes, replica).values()].map((device) => {
     const room = device.room ?? piRooms.get(device.pi);
     return room === undefined ? device : { ...device, room };
   });

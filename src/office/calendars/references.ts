@@ -1,0 +1,22 @@
+// Declares what the tables of the calendars feature refer to. See `feature/reference.ts`.
+
+import { nameOfRoomKey } from "#base/text/room-name";
+import { type Reference, records } from "#feature/reference";
+import { bookingsTable } from "../rooms/bookings.ts";
+import { roomTable } from "../rooms/tables.ts";
+import { calendarTable } from "./tables.ts";
+
+export const CALENDAR_REFERENCES: readonly Reference[] = [
+  {
+    role: "parts",
+    table: calendarTable,
+    holds: ["room"],
+    list: (replica) =>
+      calendarTable.rows(replica).map(({ key, key: { room } }) => {
+        const name = roomTable.get(replica, room)?.name ?? nameOfRoomKey(room);
+        const shownAs = { type: "calendar", id: room, name } as const;
+        return { room, removal: calendarTable.change(key), shownAs };
+      }),
+  },
+  ...records(["room"], bookingsTable),
+];

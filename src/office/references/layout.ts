@@ -1,0 +1,101 @@
+// A layout says what the office has and where it is, without any values. Requirements are checked
+// against a layout, which is either the present one or a predicted one (see `prediction.ts`).
+
+import { groupBy } from "#base/group-by";
+import type { NodeId } from "#base/id";
+import type { CustomMeasurement } from "#base/readings/custom-kind";
+import type { Kind } from "#base/readings/kind";
+import { isSameList } from "#base/same-list";
+import type { FeatureContext } from "#feature/feature";
+import { type Device, mayReport } from "../devices/devices.ts";
+import { roomOfReading, type SampleLayout } from "../devices/sample-index.ts";
+import { deviceOfSensor } from "../devices/shared/device-id.ts";
+import { nodeRoom } from "../nodes/node-views.ts";
+import { removedPiTable } from "../nodes/tables.ts";
+import { roomsFeature } from "../rooms/feature.ts";
+import type { KnownRoom } from "../rooms/views.ts";
+import { officeMeasurements } from "../settings/tables.ts";
+
+/** A device with the room that it is in, even if that only follows from its Pi's room. */
+export type PlacedDevice = Device & { readonly room: string };
+
+/** A kind of reading that a sensor has reported. The reading may be stale. */
+export interface Channel {
+  /** A device's ID, or `ID.PART`. */
+  readonly sensor: string;
+  readonly kind: Kind;
+  readonly room: string;
+}
+
+export interface Contents {
+  readonly rooms: readonly KnownRoom[];
+  readonly devices: readonly PlacedDevice[];
+  readonly channels: readonly Channel[];
+  readonly measurements: readonly CustomMeasurement[];
+  readonly removedPis: ReadonlySet<NodeId>;
+}
+
+/** The contents, with indexes that make each check a lookup. */
+export interface Layout extends Contents {
+  readonly roomKeys: ReadonlySet<string>;
+  readonly deviceById: ReadonlyMap<string, PlacedDevice>;
+  readonly devicesByRoom: ReadonlyMap<string, readonly PlacedDevice[]>;
+  readonly channelsByDevice: ReadonlyMap<string, readonly Channel[]>;
+  readonly channelsByRoom: ReadonlyMap<string, readonly Channel[]>;
+}
+
+export function indexLayout(contents: Contents): Layout {
+  const { rooms, devices, channels } = contents;
+  return {
+    ...contents,
+    roomKeys: new Set(rooms.map(({ room }) => room)),
+    deviceById: new Map(devices.map((device) => [device.id, device])),
+    devicesByRoom: groupBy(devices, ({ room }) => room),
+    channelsByDevice: groupBy(channels, ({ sensor }) => deviceOfSensor(sensor)),
+    channelsByRoom: groupBy(channels, ({ room }) => room),
+  };
+}
+
+/** Provides the present layout, and only builds it again when something in it may have changed. */
+export class OfficeLayout {
+  private cached: { readonly inputs: readonly unknown[]; readonly layout: Layout } | undefined;
+
+  constructor(readonly context: FeatureContext) {}
+
+  get now(): Layout {
+    const { replica, use } = this.context;
+    const samples = use(roomsFeature).current.index.layout();
+    // This is also a new list after a Pi has moved.
+    const rooms = use(roomsFeature).known();
+    const measurements = officeMeasurements(replica);
+    const removals = removedPiTable.rows(replica);
+
+    const inputs = [samples, rooms, measurements, removals];
+    if (this.cached && isSameList(inputs, this.cached.inputs)) return this.cached.layout;
+
+    const layout = indexLayout({
+      rooms,
+      devices: [...samples.devices.values()].map((device) => ({
+        ...device,
+        room: device.room ?? nodeRoom(replica, device.pi),
+      })),
+      channels: this.listChannels(samples),
+      measurements,
+      removedPis: new Set(removals.map(({ key }) => key.node)),
+    });
+    this.cached = { inputs, layout };
+    return layout;
+  }
+
+  private listChannels({ all, devices }: SampleLayout): Channel[] {
+    return all
+      .filter(({ node, sensor }) => mayReport(this.context.replica, node.origin, sensor))
+      .flatMap(({ sensor, deviceId, channels }) =>
+        channels.map((channel) => ({
+          sensor,
+          kind: channel.kind,
+          room: roomOfReading(channel, devices.get(deviceId)),
+        })),
+      );
+  }
+}

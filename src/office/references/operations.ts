@@ -1,0 +1,125 @@
+// The API operations that say what a removal or a move would affect. Each builds the changes that
+// the real request would store, and previews them.
+
+import * as v from "valibot";
+import type { Change } from "#base/change";
+import type { FeatureContext } from "#feature/feature";
+import { list, optionalField, roomParameter, textParameter } from "#feature/fields";
+import { type Operation, operation } from "#feature/operation";
+import { deviceParams, findDevice, NO_SUCH_DEVICE } from "../devices/find-device.ts";
+import { deviceTable } from "../devices/tables.ts";
+import { nodesFeature } from "../nodes/feature.ts";
+import { knownNode, NO_SUCH_NODE, nodeParams } from "../nodes/operations.ts";
+import { piTable, removedPiTable } from "../nodes/tables.ts";
+import { roomChange } from "../rooms/changes.ts";
+import { roomsFeature } from "../rooms/feature.ts";
+import { findOrAddRoom, planRoomDeletion } from "../rooms/room-lifecycle.ts";
+import { knownRoom } from "../rooms/room-of-request.ts";
+import { floorOrBuilding } from "../rooms/schemas.ts";
+import type { OfficeLayout } from "./layout.ts";
+import { dependentDocument, previewChanges } from "./preview.ts";
+import { planReplacement } from "./replacement.ts";
+import { dependentSchema } from "./schemas.ts";
+
+const returns = list(dependentSchema);
+const newRoom = optionalField(roomParameter, "Ask about a move to this room instead.");
+const newPlace = v.pipe(floorOrBuilding, v.examples(["2"]));
+
+export const previewOperations: readonly Operation<OfficeLayout>[] = [
+  operation({
+    at: "GET /v1/devices/{id}/dependents",
+    tag: "Devices",
+    summary: "List what removing, moving or replacing a device would affect",
+    needs: "admin",
+    params: deviceParams,
+    query: v.strictObject({
+      room: newRoom,
+      node: optionalField(textParameter("self"), "Ask about a move to this Pi instead."),
+      successor: optionalField(
+        textParameter("desk"),
+        "Ask about a replacement by the device with this ID or name instead.",
+      ),
+    }),
+    returns,
+    answers: { 404: NO_SUCH_DEVICE, 422: "The successor can't do this device's job." },
+    run: ({ params, query, context }, layout) => {
+      const device = findDevice(context.replica, params.id);
+      if (query.successor !== undefined) {
+        const successor = findDevice(context.replica, query.successor);
+        const { changes, redirected } = planReplacement(device, successor, layout);
+        const following = redirected.map((user) => dependentDocument(user, "follows"));
+        return [...following, ...previewChanges(changes, layout)];
+      }
+      if ((query.room ?? query.node) === undefined)
+        return previewChanges([deviceTable.change(device.id)], layout);
+
+      const pi = query.node ? knownNode(query.node, context.use(nodesFeature)).id : device.pi;
+      const { room = device.room, changes } = findDestination(query.room, context);
+      const move = deviceTable.change(device.id, { ...device.settings, pi, ...(room && { room }) });
+      return previewChanges([...changes, move], layout);
+    },
+  }),
+  operation({
+    at: "GET /v1/rooms/{room}/dependents",
+    tag: "Rooms and readings",
+    summary: "List what deleting a room, or moving it to another floor, would affect",
+    needs: "admin",
+    params: v.object({ room: roomParameter }),
+    query: v.strictObject({
+      floor: optionalField(newPlace, "Ask about a move to this floor instead. Empty means none."),
+      building: optionalField(
+        newPlace,
+        "Ask about a move to this building instead. Empty means none.",
+      ),
+    }),
+    returns,
+    answers: { 404: "The room doesn't exist." },
+    run: ({ params, query, context }, layout) => {
+      const rooms = context.use(roomsFeature);
+      const key = knownRoom(params.room, rooms);
+      const room = rooms.known().find((known) => known.room === key) ?? { room: key };
+      const isMove = (query.floor ?? query.building) !== undefined;
+      return previewChanges([isMove ? roomChange(room, query) : planRoomDeletion(room)], layout);
+    },
+  }),
+  operation({
+    at: "GET /v1/nodes/{node}/dependents",
+    tag: "Pis",
+    summary: "List what removing, moving or replacing a Pi would affect",
+    needs: "admin",
+    params: nodeParams,
+    query: v.strictObject({
+      room: newRoom,
+      successor: optionalField(
+        textParameter("self"),
+        "Ask about a replacement by the Pi with this ID or name instead.",
+      ),
+    }),
+    returns,
+    answers: { 404: NO_SUCH_NODE },
+    run: ({ params, query, context }, layout) => {
+      const nodes = context.use(nodesFeature);
+      const { id, room: oldRoom } = knownNode(params.node, nodes);
+      // A successor takes over all of the Pi's devices, and only affects anything by moving.
+      if (query.successor !== undefined) {
+        const successor = knownNode(query.successor, nodes).id;
+        return previewChanges([piTable.change(successor, { room: oldRoom || undefined })], layout);
+      }
+
+      const { room, changes } = findDestination(query.room, context);
+      if (room !== undefined)
+        return previewChanges([...changes, piTable.change(id, { room })], layout);
+
+      const removal = removedPiTable.change({ node: id, remover: context.self }, { staying: [] });
+      return previewChanges([removal], layout);
+    },
+  }),
+];
+
+/** Returns the room that a query names, with the changes that add it if it is new. */
+function findDestination(
+  text: string | undefined,
+  { use }: FeatureContext,
+): { readonly room?: string; readonly changes: readonly Change[] } {
+  return text === undefined ? { changes: [] } : findOrAddRoom(text, use(roomsFeature));
+}

@@ -1,0 +1,57 @@
+// Says what some changes would affect, by comparing the present layout with the predicted one.
+
+import type { Change } from "#base/change";
+import { groupBy } from "#base/group-by";
+import type { Dependent, User } from "#feature/reference";
+import { listUsers } from "./declared.ts";
+import type { Layout, OfficeLayout } from "./layout.ts";
+import { listEndedParts } from "./parts.ts";
+import { predictLayout } from "./prediction.ts";
+import { findBreak } from "./requirements.ts";
+import type { DependentDocument } from "./schemas.ts";
+
+/** Lists what else the changes would affect. The things that they write themselves are left out. */
+export function previewChanges(
+  changes: readonly Change[],
+  layout: OfficeLayout,
+): DependentDocument[] {
+  const { context, now } = layout;
+  const after = predictLayout(now, changes, context);
+  const written = new Set(changes.map(({ key }) => key));
+
+  const users = listUsers(context, "all").filter(({ row }) => !written.has(row));
+  const parts = listEndedParts(changes, context).flatMap(({ shownAs }) => shownAs ?? []);
+  const effects = [
+    ...parts.map((part) => dependentDocument(part, "removed")),
+    ...users.flatMap((user) => findEffect(user, now, after) ?? []),
+  ];
+
+  // Something can be both a part and a user, or have several rows. Its first effect counts.
+  const byDependent = groupBy(effects, ({ type, id }) => `${type}/${id}`);
+  return [...byDependent.values()].flatMap((own) => own.slice(0, 1));
+}
+
+function findEffect(user: User, now: Layout, after: Layout): DependentDocument | undefined {
+  if (user.type === "device") {
+    const room = after.deviceById.get(user.id)?.room;
+    if (room === undefined) return dependentDocument(user, "removed");
+    if (room !== now.deviceById.get(user.id)?.room) return dependentDocument(user, "moves");
+  }
+
+  const found = findNewBreak(user, now, after);
+  return found && { ...dependentDocument(user, "stops"), reason: found.reason };
+}
+
+/** A thermostat without a thermometer can still lose its heater, so each need counts by itself. */
+function findNewBreak(user: User, now: Layout, after: Layout) {
+  const needs = user.needs.filter((need) => !findBreak({ ...user, needs: [need] }, now));
+  const isAlreadyStopped = user.type !== "thermostat" && needs.length < user.needs.length;
+  return isAlreadyStopped ? undefined : findBreak({ ...user, needs }, after);
+}
+
+export function dependentDocument(
+  { type, id, name, switches }: Dependent,
+  effect: DependentDocument["effect"],
+): DependentDocument {
+  return { type, id, name, ...(switches !== undefined && { switches }), effect };
+}

@@ -1,0 +1,16 @@
+// Turns an item of a preview into a sentence, for the dashboard and for commands.
+
+import type { LanguageCode } from "#base/language/languages";
+import { optionalText } from "#base/language/optional-text";
+import { textsIn } from "#base/language/translate";
+import { nameDependent, withCapital } from "#base/problems/dependent-name";
+import type { DependentDocument } from "../schemas.ts";
+
+/** Returns a sentence such as: The rule “Too warm” will stop working. */
+export function describeDependent(dependent: DependentDocument, language: LanguageCode): string {
+  const t = textsIn(language, "references");
+  const { type, effect, reason } = dependent;
+  const user = nameDependent(dependent, language);
+  const specific = optionalText(t, "specificEffects", `${type}-${reason}`, { user });
+  return withCapital(specific ?? t(`effects.${effect}`, { user }));
+}

@@ -1,0 +1,37 @@
+// Declares what the settings refer to. The `rooms` feature declares the rules' references.
+
+import { isCustomKind } from "#base/readings/custom-kind";
+import { type Reference, type Requirement, records, type User } from "#feature/reference";
+import type { Replica } from "#mesh/protocol/replica/replica";
+import { generationTable } from "./device-generations.ts";
+import { currentSettings, settingsTable } from "./tables.ts";
+
+export const SETTINGS_REFERENCES: readonly Reference[] = [
+  {
+    role: "users",
+    table: settingsTable,
+    section: "notifications",
+    holds: ["room", "measurement"],
+    list: listDestinations,
+  },
+  { role: "records", table: settingsTable, section: "measurements", holds: ["measurement"] },
+  ...records(["device"], generationTable),
+];
+
+/** Each field of a destination has its own row, so each destination is listed twice. */
+function listDestinations(replica: Replica): User[] {
+  const { settings, notificationNames } = currentSettings(replica);
+  return settings.notifications.flatMap(({ rooms, kinds }, index) => {
+    const id = notificationNames[index] ?? "";
+    const userAt = (field: string, needs: readonly Requirement[]): User => {
+      const row = settingsTable.entryKey(`notifications.${id}.${field}`);
+      return { type: "destination", id, name: id, row, needs };
+    };
+
+    const roomNeeds = rooms.map((room) => ({ type: "room", room }) as const);
+    const kindNeeds = kinds
+      .filter(isCustomKind)
+      .map((kind) => ({ type: "measurement", kind }) as const);
+    return [userAt("rooms", roomNeeds), userAt("kinds", kindNeeds)];
+  });
+}
