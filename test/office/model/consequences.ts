@@ -1,9 +1,9 @@
-// The part of the oracle that knows what else a request deletes, according to the guides. This file
+// The part of the oracle that knows what else a request changes, according to the guides. This file
 // imports nothing from Watercooler.
 
 import { deletion, listThings, roomOf, type Shown, type Wish } from "./ledger.ts";
 
-/** Returns the deletions that come with these wishes, unless the same request names the thing. */
+/** Returns what comes with these wishes. Nothing is deleted that the same request names. */
 export function findConsequences(wishes: readonly Wish[], before: Shown): Wish[] {
   // A thermostat's mode goes with the last heater of its room.
   const stillHeated = listHeatedRooms(applyWishes(wishes, before));
@@ -17,13 +17,7 @@ export function findConsequences(wishes: readonly Wish[], before: Shown): Wish[]
     .map((room) => `thermostat/${room}/mode`)
     .filter((key) => Object.values(before.things.get(key) ?? {}).includes("heat"));
 
-  // A rule for a single device goes with that device, and never passes to a new one.
-  const ended = wishes.filter(({ type }) => type !== "edit").map(({ key }) => key);
-  const rules = listThings(before, "setting/rules.")
-    .filter(({ fields }) => ended.includes(`device/${fields.switch}`))
-    .map(({ key }) => key);
-
-  return [...modes, ...leftovers, ...rules].flatMap((key): Wish | [] => {
+  const deletions = [...modes, ...leftovers].flatMap((key): Wish | [] => {
     const named = wishes.find((wish) => wish.key === key);
     if (named === undefined) return deletion(key);
 
@@ -31,6 +25,15 @@ export function findConsequences(wishes: readonly Wish[], before: Shown): Wish[]
     const isKept = named.type === "edit" && Object.keys(named.fields).length === 0;
     return isKept ? { ...named, fields: before.things.get(key) ?? {} } : [];
   });
+
+  // A request that lists a rule means the device that has the rule's ID now, even if that is new.
+  const renewals = wishes
+    .filter(({ type, key }) => type === "edit" && key.startsWith("setting/rules."))
+    .map(({ key }): Wish => {
+      const fields = { switch: before.things.get(key)?.switch };
+      return { type: "edit", key, fields, unchanged: ["switch"] };
+    });
+  return [...deletions, ...renewals];
 }
 
 function applyWishes(wishes: readonly Wish[], before: Shown): Shown {

@@ -160,14 +160,7 @@ export class Ledger {
       const occupants = listThings(shown, "device/");
       return this.isGone(key) && occupants.some(({ fields }) => key === `room/${fields.room}`);
     }
-
-    // A rule for a single device can go with that device.
-    return (
-      !shown.things.has(key) &&
-      this.latest(key, "switch").some((change) =>
-        this.isForDeleted(change, `device/${change.fields.switch}`),
-      )
-    );
+    return false;
   }
 
   private isDeleted(creation: Change): boolean {

@@ -124,7 +124,7 @@ async function deleteThermometer(turn: Turn) {
   await turn.ask(`DELETE /v1/devices/${thermometer.id}`, undefined, deletion(thermometer.key));
 }
 
-/** A room takes its thermostat, target and rules with it, and a new room starts without them. */
+/** A room takes its thermostat and target with it, and a new room starts without them. */
 export async function toggleStore(turn: Turn) {
   const parts = ["thermostat/store/mode", "thermostat/store/comfort", "target/store/temperature"];
   if (!turn.rooms.includes("store")) {
@@ -133,8 +133,7 @@ export async function toggleStore(turn: Turn) {
     return;
   }
 
-  const rules = turn.rules.filter(({ fields }) => fields.room === "store").map(({ key }) => key);
-  const wishes = ["room/store", ...parts, ...rules].map(deletion);
+  const wishes = ["room/store", ...parts].map(deletion);
   await turn.ask("DELETE /v1/rooms/store", undefined, ...wishes);
 }
 

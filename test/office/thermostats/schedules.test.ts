@@ -149,7 +149,9 @@ test("sharing a lamp, or sharing a boiler with an unknown room, is reported as a
     [sentenceOf("sharing-impossible")],
   );
 
-  const [broken, ...others] = faultsOf(await desk.call("GET /v1/alerts"), "reference-broken");
-  assert.deepEqual([broken?.figures.user, broken?.figures.why], ["device/boiler", "no-room"]);
-  assert.deepEqual(others, []);
+  const broken = faultsOf(await desk.call("GET /v1/alerts"), "reference-broken");
+  assert.deepEqual(
+    broken.map(({ figures }) => `${figures.user} ${figures.why}`),
+    ["device/boiler no-room", "device/lamp no-room"],
+  );
 });
