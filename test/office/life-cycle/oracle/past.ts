@@ -1,0 +1,65 @@
+// No edit changes the charts or the report of the time before it.
+
+import { type Millis, SECOND_MS } from "#base/time/time";
+import type { OfficeHistoryDocument } from "#office/history/schemas";
+import type { ReportFigures } from "#office/report/schemas";
+import type { MemoryPi } from "../../../support/memory-office.ts";
+import { reportOf } from "../../report/ask-report.ts";
+import { type EditedOffice, START_MS } from "../edited-office.ts";
+import { type Facts, factsOf, listDifferences } from "./differences.ts";
+
+const KINDS = ["temperature", "humidity", "voltage", "leak"];
+const STEP_MS = 10 * SECOND_MS;
+
+/** The charts of all rooms up to a point in time. Each has the mean of every step, by its start. */
+export interface Charts {
+  readonly untilMs: Millis;
+  readonly means: ReadonlyMap<string, ReadonlyMap<Millis, number>>;
+}
+
+export async function readCharts(office: EditedOffice, fromMs = START_MS): Promise<Charts> {
+  const untilMs = office.nowMs();
+  const [from, to] = [fromMs, untilMs].map((ms) => new Date(ms - (ms % STEP_MS)).toISOString());
+  const means = new Map<string, Map<Millis, number>>();
+  for (const kind of KINDS) {
+    const request = `GET /v1/history/rooms?kind=${kind}&from=${from}&to=${to}&step=10s`;
+    for (const { room, points } of (await office.call<OfficeHistoryDocument>(request)).rooms)
+      means.set(`${room} ${kind}`, new Map(points.map(([at, mean]) => [Date.parse(at), mean])));
+  }
+  return { untilMs, means };
+}
+
+/** Returns a fault for each chart that differs before `untilMs`, with its first difference. */
+export function compareCharts(now: Charts, before: Charts, untilMs: Millis): string[] {
+  return [...new Set([...now.means.keys(), ...before.means.keys()])].flatMap((chart) => {
+    for (let atMs = START_MS; atMs + STEP_MS <= untilMs; atMs += STEP_MS) {
+      const [is, was] = [now, before].map(({ means }) => means.get(chart)?.get(atMs) ?? "missing");
+      const time = new Date(atMs).toISOString().slice(11, 19);
+      if (is !== was) return `past: the chart ${chart} at ${time} is ${is}, but was ${was}`;
+    }
+    return [];
+  });
+}
+
+/**
+ * Returns what was measured in a room or on a floor.
+ *
+ * Exception: a report shows a room under its present name and floor, because those are the ones
+ * that its readers know. Only the figures belong to the past.
+ */
+export function listFigures(subject: string, figures: ReportFigures): Facts {
+  const measured = Object.entries(figures).filter(([key]) => /_(h|degc|kwh)$/.test(key));
+  return factsOf(`report of ${subject}`, { ...Object.fromEntries(measured), working_h: null });
+}
+
+export async function readLastWeek(pi: MemoryPi): Promise<Facts> {
+  const { rooms } = await reportOf(pi, "last-week");
+  return Object.assign({}, ...rooms.map((room) => listFigures(room.room, room)));
+}
+
+/** Asks every Pi, because the first has saved its summary, and the others have yet to make one. */
+export async function checkLastWeek(pis: readonly MemoryPi[], before: Facts): Promise<string[]> {
+  const faults: string[] = [];
+  for (const pi of pis) faults.push(...listDifferences("past", await readLastWeek(pi), before));
+  return faults;
+}

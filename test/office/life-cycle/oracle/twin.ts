@@ -1,0 +1,108 @@
+// An edited office works like its twin, which was set up directly with the final settings.
+
+import { MINUTE_MS, SECOND_MS } from "#base/time/time";
+import type { DeviceDocument } from "#office/devices/schemas";
+import { reportFeature } from "#office/report/feature";
+import type { RoomDocument } from "#office/rooms/schemas";
+import type { ThermostatDocument } from "#office/thermostats/schemas";
+import { type Alert, type EditedOffice, mapValues } from "../edited-office.ts";
+import { placeOf } from "../hardware.ts";
+import { isSensor, type Setup } from "../setup.ts";
+import { type Facts, factsOf } from "./differences.ts";
+import type { Ledger } from "./ledger.ts";
+import { listFigures, readCharts } from "./past.ts";
+
+/** This is longer than a plug's timer, and than the delay of any alert that the edits can cause. */
+export const SETTLE_MS = 150 * SECOND_MS;
+
+export function describeTwin(setup: Setup, ledger: Ledger): Setup {
+  // Exception: a rule for a removed actuator doesn't switch a later one with the same ID. A new
+  // office has no removed devices, so the twin's rule names one that was never added.
+  const rules = mapValues(setup.rules, (rule, id) =>
+    ledger.isForFormerDevice(id, rule) ? { ...rule, switch: "never-added" } : rule,
+  );
+  // Exception: the twin has no tokens, because one can't be created for a floor that doesn't exist.
+  // `broken-users.ts` and `consequences.ts` check the tokens instead.
+  return { ...setup, rules, tokens: {} };
+}
+
+/** Returns everything that has to be the same in an office and in its twin. */
+export async function observe(office: EditedOffice): Promise<Facts> {
+  const facts: Facts[] = [];
+  for (const { room, name, floor, readings } of await office.call<RoomDocument[]>("GET /v1/rooms"))
+    facts.push(
+      factsOf(`room ${room}`, { name, floor, ...mapValues(readings, ({ value }) => value) }),
+    );
+  for (const { id, room, state } of await office.call<DeviceDocument[]>("GET /v1/devices"))
+    facts.push(factsOf(`device ${id}`, { room, state }));
+  for (const { room, mode, action } of await office.call<ThermostatDocument[]>(
+    "GET /v1/thermostats",
+  ))
+    facts.push(factsOf(`thermostat ${room}`, { mode, action }));
+  for (const alert of (await office.listAlerts()).filter(isComparable))
+    facts.push({ [`alert ${nameAlert(alert)}`]: "firing" });
+
+  facts.push(await observeHardware(office), await observeRecords(office));
+  return Object.assign({}, ...facts);
+}
+
+function isComparable({ type, figures }: Alert): boolean {
+  // Exception: only an office with a past can have lost a change to one on another Pi.
+  if (type === "changes-lost") return false;
+  return !String(figures.user).startsWith("token/");
+}
+
+/** A Pi goes by its name, because it has another ID in the twin. */
+function nameAlert({ type, subject, room, figures }: Alert): string {
+  const who = subject.kind === "pi" ? subject.name : subject.id;
+  return [type, who, room, figures.rule ?? figures.user].filter(Boolean).join(" ");
+}
+
+async function observeHardware(office: EditedOffice): Promise<Facts> {
+  const { plugs, valves } = office.hardware;
+  const facts = Object.entries((await office.readSetup()).devices).map(([id, device]) => {
+    if (isSensor(device)) return {};
+
+    const plug = plugs.get(placeOf(device));
+    const state = plug?.isOn ? "on" : "off";
+    if (plug === undefined) return factsOf(`valve ${id}`, valves.get(placeOf(device)) ?? {});
+
+    // Exception: a Tasmota plug only gets its timer when it is first switched on, and keeps it. The
+    // timer does nothing while the plug is off, so it is only compared while the plug is on.
+    const isTimerIdle = plug.model === "tasmota" && !plug.isOn;
+    return factsOf(`plug ${id}`, { state, timer: !isTimerIdle && plug.timer !== undefined });
+  });
+  return Object.assign({}, ...facts);
+}
+
+/** Returns what the charts and the report are recording now. */
+async function observeRecords(office: EditedOffice): Promise<Facts> {
+  const nowMs = office.nowMs();
+  const { means } = await readCharts(office, nowMs - 20 * SECOND_MS);
+  const charts = [...means].map(([chart, points]) => [chart, [...points.values()].at(-1)]);
+
+  // The API only offers whole weeks and months, which would include the office's past.
+  const endMs = nowMs - (nowMs % MINUTE_MS);
+  const span = [endMs - MINUTE_MS, endMs] as const;
+  const report = await office.wait(office.front.use(reportFeature).complete({ span }));
+  const thermostats = await office.call<ThermostatDocument[]>("GET /v1/thermostats");
+  const { rooms: existing, devices } = await office.readSetup();
+  const heated = [
+    ...thermostats.flatMap(({ room, action }) => (action === "heating" ? room : [])),
+    // A boiler that still names a deleted room may be running for the others.
+    ...Object.values(devices).flatMap(({ for_rooms = [] }) =>
+      for_rooms.filter((room) => !existing[room]),
+    ),
+  ];
+  // Exception: after a heater has switched, the report doesn't know its state for up to 5 minutes,
+  // with or without an edit. The hours of heating are therefore only compared in rooms that aren't
+  // being heated, and "unknown" counts as none.
+  const rooms = report.rooms.map((row) => {
+    const isHeated = heated.includes(row.room);
+    return listFigures(row.room, { ...row, heating_h: (!isHeated && row.heating_h) || null });
+  });
+  const floors = report.floors.map((row) =>
+    listFigures(`floor ${row.floor}`, { ...row, heating_h: null }),
+  );
+  return Object.assign(factsOf("chart", Object.fromEntries(charts)), ...rooms, ...floors);
+}

@@ -1,0 +1,150 @@
+// Describes an office by what people have entered, and furnishes one in which many things refer to
+// each other.
+
+import { ALL_HOURS } from "../report/ask-report.ts";
+import { type Wiring, wiringsOf } from "./hardware.ts";
+
+export interface Pi {
+  readonly name: string;
+  readonly room: string;
+  readonly isRemoved?: boolean;
+}
+
+export interface Room {
+  readonly name?: string;
+  readonly floor?: string | undefined;
+}
+
+export interface Device extends Wiring {
+  readonly name: string;
+  /** The position of the device's Pi in `Setup.pis`, because a Pi has another ID in the twin. */
+  readonly node: number;
+  readonly room?: string;
+  readonly kind?: string;
+  readonly safe?: string;
+  readonly for_rooms?: readonly string[];
+  readonly counts_for_room?: boolean;
+  readonly temperature?: false;
+  readonly [setting: string]: unknown;
+}
+
+export interface Rule {
+  readonly kind?: string;
+  readonly room?: string;
+  readonly sensor?: string;
+  readonly switch?: string;
+  readonly [setting: string]: unknown;
+}
+
+export interface Token {
+  readonly name: string;
+  readonly role: string;
+  readonly room?: string | undefined;
+  readonly floor?: string | undefined;
+  readonly device?: string | undefined;
+}
+
+type ByKey<T> = Readonly<Record<string, T>>;
+
+export interface Setup {
+  readonly pis: readonly Pi[];
+  readonly rooms: ByKey<Room>;
+  readonly devices: ByKey<Device>;
+  readonly rules: ByKey<Rule>;
+  /** The rooms of each notification destination. */
+  readonly destinations: ByKey<readonly string[]>;
+  readonly tokens: ByKey<Token>;
+  /** The mode of each room that has a thermostat. */
+  readonly modes: ByKey<string>;
+}
+
+/**
+ * What each script sends, by the first word of its device's ID. No temperature, and no mean of two,
+ * is close to a rule's limit or to the thermostats' target. Otherwise, a hysteresis would make the
+ * present depend on the past.
+ */
+export const SCRIPTS: ByKey<ByKey<number>> = {
+  desk: { temperature: 21, voltage: 230 },
+  wall: { temperature: 30, voltage: 110 },
+  rack: { temperature: 23 },
+  fridge: { temperature: 12 },
+};
+/** What the thermometers publish, by their MQTT topics. */
+export const PROBES: ByKey<string> = { "probes/1": "10", "probes/2": "19", "probes/3": "11" };
+export const LEAK_TOPICS = ["leaks/1", "leaks/2", "leaks/3"] as const;
+
+/** The office's settings that no edit changes. */
+export const FIXED_SETTINGS = { week: ALL_HOURS };
+export const COMFORT_DEGC = 28;
+
+const script = { platform: "push", update_interval: "1h" };
+const onTopic = (topic: string) => ({ platform: "mqtt_sensor", topic, update_interval: "1h" });
+const plug = (platform: string, index: number) => ({
+  ...(wiringsOf(platform)[index] as Wiring),
+  ...(platform !== "mqtt_valve" && { min_run_time: "0s", min_off_time: "0s" }),
+});
+const warning = { kind: "temperature", severity: "warning", say: "Have a look." };
+const always = { hours: "working" };
+
+export const FURNISHED: Setup = {
+  pis: ["hall", "lab", "attic"].map((room) => ({ name: `${room}-pi`, room })),
+  rooms: {
+    hall: { floor: "1" },
+    lab: { floor: "1" },
+    attic: { floor: "3" },
+    store: { floor: "2" },
+    spare: { floor: "4" },
+  },
+  devices: {
+    desk: { ...script, name: "Desk", node: 2, room: "lab" },
+    wall: { ...script, name: "Wall", node: 1, room: "lab" },
+    rack: { ...script, name: "Rack", node: 2 },
+    fridge: { ...script, name: "Fridge", node: 1, room: "hall", counts_for_room: false },
+    probe: { ...onTopic("probes/1"), name: "Probe", node: 1, room: "store", kind: "temperature" },
+    leak: { ...onTopic("leaks/1"), name: "Leak", node: 2, room: "hall", kind: "leak" },
+    heater: { ...plug("tasmota", 0), name: "Heater", node: 1, room: "store", kind: "heating" },
+    freezer: { ...plug("tasmota", 1), name: "Freezer", node: 2, room: "hall", kind: "switch" },
+    lamp: { ...plug("shelly", 0), name: "Lamp", node: 1, room: "hall", kind: "light" },
+    fan: { ...plug("mqtt", 0), name: "Fan", node: 2, room: "lab", kind: "ventilation" },
+    pump: { ...plug("http", 0), name: "Pump", node: 1, room: "hall", kind: "switch" },
+    valve: { ...plug("mqtt_valve", 0), name: "Valve", node: 2, kind: "heating" },
+    boiler: {
+      ...plug("shelly", 1),
+      name: "Boiler",
+      node: 1,
+      room: "hall",
+      kind: "heating",
+      for_rooms: ["attic", "spare"],
+    },
+  },
+  rules: {
+    "warm-fridge": { ...warning, sensor: "fridge", above: 8 },
+    "warm-wall": { ...warning, sensor: "wall", room: "lab", above: 25 },
+    "warm-attic": { ...warning, room: "attic", above: 7 },
+    "cold-probe": { ...warning, sensor: "probe", below: 15 },
+    lights: { ...always, switch: "light" },
+    freezing: { ...always, switch: "freezer" },
+    pumping: { ...always, switch: "pump" },
+    airing: { room: "lab", kind: "temperature", above: 7, switch: "fan" },
+  },
+  destinations: { keeper: ["spare"] },
+  tokens: {
+    panel: { name: "Panel", role: "use", floor: "2" },
+    sign: { name: "Sign", role: "use", room: "spare" },
+    script: { name: "Script", role: "push", device: "wall" },
+  },
+  modes: { store: "heat", attic: "heat" },
+};
+
+export function isSensor({ platform }: Device): boolean {
+  return platform === "push" || platform === "mqtt_sensor";
+}
+
+/** A device that has no room of its own is in the room of its Pi. */
+export function roomOf({ pis }: Setup, { room, node }: Device): string | undefined {
+  return room ?? pis[node]?.room;
+}
+
+export function scriptOf(id: string): ByKey<number> {
+  return SCRIPTS[id.replace(/-.*/, "")] ?? {};
+}
