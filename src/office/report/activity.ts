@@ -97,7 +97,7 @@ async function readMinutes(
   const charts: DaySources["charts"] = {
     excluded: days.charts.excluded,
     steps: async (query, rule) =>
-      (await days.charts.steps(query, rule)).fillGapsFrom(await imports.charts.steps(query, rule)),
+      (await days.charts.steps(query, rule)).fillGapsFrom(await imports.charts.steps(query)),
   };
 
   const series = [...days.series(), ...imports.charts.listSeries()].filter(

@@ -10,6 +10,7 @@ import { endOfDay } from "#base/time/week";
 import { channelOf, deviceOfSensor } from "../devices/shared/device-id.ts";
 import type { ChartSteps, StepFigure } from "../history/chart-steps.ts";
 import type { Charts, Span } from "../history/charts.ts";
+import { listAbsences } from "../history/edits/series-past.ts";
 import type { SeriesName } from "../history/storage/segment.ts";
 import { pastOccupancy } from "../rooms/occupancy.ts";
 import { sideOf } from "../thermostats/comfort.ts";
@@ -84,7 +85,7 @@ export function termsOfDay(terms: TermVersion, room: string, [dayMs, toMs]: Span
 }
 
 export interface DaySources {
-  readonly charts: Pick<Charts, "steps" | "excluded">;
+  readonly charts: Pick<Charts, "steps" | "excluded"> & Partial<Pick<Charts, "pastOf">>;
   readonly room: string;
   /** The series that were recorded in the room. */
   readonly series: readonly SeriesName[];
@@ -210,14 +211,16 @@ class DayMinutes {
 
   /**
    * Returns the first minute of each period in which an administrator has marked a sensor's
-   * readings as wrong ("excluded"), and the first minute after it.
+   * readings as wrong ("excluded") or the sensor was elsewhere, and the first minute after it.
    */
   excludedEdges(sensor: string, kind: Kind): readonly number[] {
     const { charts, series } = this.sources;
+    const absencesOf = (name: SeriesName) =>
+      charts.pastOf ? listAbsences(charts.pastOf(name)) : [];
     return (
       series
         .filter((name) => name.sensor === sensor && name.kind === kind)
-        .flatMap((name) => charts.excluded(name))
+        .flatMap((name) => [...charts.excluded(name), ...absencesOf(name)])
         // The start is rounded down to a minute, and the end is rounded up.
         .flatMap(([fromMs, toMs]) => [this.minuteFrom(fromMs + 1) - 1, this.minuteFrom(toMs)])
     );
@@ -366,7 +369,7 @@ async function countEnergy(day: DayMinutes): Promise<Pick<RoomDay, "wh" | "meter
 
 /**
  * Like `computeRises`, but starts afresh at each edge of an excluded period, because the rise
- * during that period may be wrong too.
+ * during that period may be wrong too, or belong to another room.
  */
 function computeRisesBetween(totals: Minutes, edges: readonly number[]): Minutes {
   const inside = edges.filter((minute) => minute > 0 && minute < totals.length);

@@ -16,13 +16,16 @@ import type { Sensor } from "#firmware-bridge/sensors/sensor";
 import type { NodeContext } from "#mesh/node-context";
 import type { Entry } from "#mesh/protocol/replica/entry";
 import {
+  type Device,
   isHeardByRadio,
   isWirelessSensor,
   officeDevices,
+  sensorCounts,
   wasEverAdopted,
 } from "../devices/devices.ts";
 import type { Devices } from "../devices/served-devices.ts";
 import { matchesSettings } from "../devices/settings-hash.ts";
+import { countsForRoom } from "../devices/shared/counting.ts";
 import { deviceOfSensor } from "../devices/shared/device-id.ts";
 import type { StoredReading } from "../devices/stored-readings.ts";
 import {
@@ -36,6 +39,7 @@ import {
 import { sampleTable } from "../devices/tables.ts";
 import { officeMeasurements } from "../settings/tables.ts";
 import { hasLatestLeakState, stampLeakState } from "./leak-states.ts";
+import { repeatReading } from "./repeated-reading.ts";
 import type { Sensors } from "./sensors.ts";
 import { WirelessPublisher } from "./wireless/publisher.ts";
 
@@ -76,6 +80,8 @@ export class ReadingPublisher implements Service {
   private cancelHold: (() => void) | undefined;
   /** The measurements and the devices that the stored readings were last compared with. */
   private settings: readonly unknown[] = [];
+  /** The devices at the last check for readings that have begun to count. */
+  private countedDevices: ReadonlyMap<string, Device> | undefined;
   private readonly wireless: WirelessPublisher;
 
   constructor(
@@ -161,8 +167,30 @@ export class ReadingPublisher implements Service {
       this.writeBatch();
       const moved = lastReadings(context, sensor)
         .filter((reading) => reading.room === formerRoom)
-        .map((reading) => ({ ...reading, room }));
+        .map((reading) => ({ ...(repeatReading(context, reading) ?? reading), room }));
       if (moved.length > 0) writeReadings(context, sensor, moved);
+    }
+    this.followCounting();
+  }
+
+  /** Repeats the latest readings that didn't count for their room, and now do. */
+  private followCounting(): void {
+    const { context, countedDevices: before } = this;
+    const { replica, self } = context;
+    this.countedDevices = officeDevices(replica);
+    if (before === undefined || before === this.countedDevices) return;
+
+    for (const { key: sensor } of sampleTable.rowsIn(replica.state(self))) {
+      const setting = before.get(deviceOfSensor(sensor))?.counts_for_room;
+      if (setting === undefined) continue;
+
+      const repeats = lastReadings(context, sensor)
+        .filter(
+          ({ kind }) =>
+            !countsForRoom(setting, sensor, kind) && sensorCounts(replica, sensor, kind),
+        )
+        .flatMap((reading) => repeatReading(context, reading) ?? []);
+      if (repeats.length > 0) writeReadings(context, sensor, repeats);
     }
   }
 

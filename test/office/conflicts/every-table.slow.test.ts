@@ -16,6 +16,8 @@ const NEVER_EDITED = [
   "admitted",
   "confirmed-room",
   "device-generation",
+  "device-past",
+  "former-measurement",
   "dismissed-conflict",
   "exclusion",
   "history-import",

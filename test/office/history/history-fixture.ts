@@ -93,7 +93,12 @@ export class HistoryFixture {
       index,
       segments,
       clocks,
-      removedMs: ({ origin }) => this.removed.get(origin) ?? Infinity,
+      pastOf: ({ origin }) => ({
+        countedAtFirst: true,
+        changes: [],
+        removals: [[this.removed.get(origin) ?? Infinity, Infinity]],
+        isMisplaced: false,
+      }),
       wasAdded: () => false,
       pause: async () => {},
       excluded: () => [],

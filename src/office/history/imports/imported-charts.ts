@@ -9,7 +9,6 @@ import { freshMs } from "#base/readings/validity";
 import { pause } from "#base/time/deadline";
 import { DAY_MS, type Millis } from "#base/time/time";
 import type { NodeContext } from "#mesh/node-context";
-import type { RoomRule } from "../../rooms/room-rule.ts";
 import { ChartSteps, type SensorLine } from "../chart-steps.ts";
 import {
   type HistoryQuery,
@@ -76,14 +75,10 @@ export class ImportedCharts {
    * Returns the values for each time step of a chart. All imports for one sensor form a single
    * line, even if they overlap.
    */
-  async steps(query: HistoryQuery, rule?: RoomRule): Promise<ChartSteps> {
+  async steps(query: HistoryQuery): Promise<ChartSteps> {
     const lines = new Map<string, SensorLine>();
     for (const series of this.listSeries(query)) {
       const { origin, sensor } = series;
-      // A room's chart leaves out the sensors that don't count for the room. A device's chart shows
-      // them.
-      if (query.device === undefined && rule?.counts?.(sensor) === false) continue;
-
       const line = lines.get(sensor) ?? { node: origin, sensor, isMisplaced: false, runs: [] };
       const [firstMs, endMs] = this.findDays(series, [query.fromMs, query.toMs]);
       for (let fromMs = firstMs; fromMs < endMs; fromMs += READ_AT_ONCE_MS) {
@@ -93,7 +88,7 @@ export class ImportedCharts {
       }
       if (line.runs.length > 0) lines.set(sensor, line);
     }
-    return new ChartSteps(query, [...lines.values()], { nodes: [] });
+    return new ChartSteps(query, [...lines.values()]);
   }
 
   /**
@@ -149,7 +144,7 @@ export class ImportedCharts {
           buckets,
           excluded,
           failures: [],
-          removedMs: Infinity,
+          absences: [],
           shiftMs: 0,
         };
     }

@@ -1,0 +1,263 @@
+// Notes when this Pi's readings start or stop counting for a room, so that the history shows what
+// the room showed at the time.
+//
+// The Pi that writes a reading takes these notes, and not the Pi on which someone made the edit. A
+// Pi that is cut off keeps measuring with the old settings until it hears of the edit, and the notes
+// must be on the same clock as the readings. The cause doesn't matter: a sensor or its Pi may have
+// been moved, removed, or set to read something else.
+//
+// An ordinary sensor that nobody edits needs no notes.
+
+import { limitFault } from "#base/problems/fault";
+import { isListed } from "#base/readings/custom-kind";
+import { isHistoryKind } from "#base/readings/kind";
+import { HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
+import type { FeatureContext } from "#feature/feature";
+import type { Entry } from "#mesh/protocol/replica/entry";
+import {
+  DEVICE_SOURCES,
+  type Device,
+  isDeletedDevice,
+  isInNetwork,
+  isPushed,
+  mayReport,
+  officeDevices,
+  sensorCounts,
+} from "../../devices/devices.ts";
+import { devicesFeature } from "../../devices/feature.ts";
+import { matchesDevice } from "../../devices/settings-hash.ts";
+import { deviceOfSensor } from "../../devices/shared/device-id.ts";
+import {
+  hasReadings,
+  readingsIn,
+  type StoredReading,
+  sampleRows,
+  writtenAt,
+} from "../../devices/stored-readings.ts";
+import { officeWallMs } from "../../nodes/office-clock.ts";
+import { officeMeasurements } from "../../settings/tables.ts";
+import type { SeriesName } from "../storage/segment.ts";
+import type { SeriesChange } from "../tables.ts";
+import { type ChangeLog, keyOfSeries, listChanges } from "./change-log.ts";
+import { countedWithoutLog, isWiredElsewhere } from "./device-past.ts";
+
+const RECHECK_MS = MINUTE_MS;
+
+/** This Pi's latest reading in a series. */
+interface Sighting {
+  readonly reading: StoredReading;
+  readonly measuredMs: Millis;
+  readonly state: SeriesChange["state"];
+}
+
+export class SeriesWatcher {
+  /** This Pi's series at the last check, by `keyOfSeries`. */
+  private seen: ReadonlyMap<string, Sighting> = new Map();
+  /** A description of the series in each of this Pi's entries, by the entry's key. */
+  private readonly contents = new Map<string, string>();
+  /** The monotonic time of the last check. */
+  private checkedMs: Millis | undefined;
+
+  constructor(
+    private readonly context: FeatureContext,
+    private readonly log: ChangeLog,
+    /** Lists the series of this Pi that the history already has. */
+    private readonly listRecorded: () => readonly SeriesName[],
+  ) {}
+
+  /**
+   * Checks all series now and then. That repeats a note which couldn't be written, and corrects one
+   * that a wrong clock has dated.
+   */
+  checkIfDue(): void {
+    const sinceMs = this.context.clock.monotonicMs() - (this.checkedMs ?? -Infinity);
+    if (sinceMs >= RECHECK_MS) this.check();
+  }
+
+  /** Call this before the entries are recorded, so that a new series can be recognised. */
+  noteEntries(entries: readonly Entry[]): void {
+    const relevant = entries.filter((entry) => this.mayChangeSeries(entry));
+    if (relevant.length > 0) this.check();
+  }
+
+  /** Compares this Pi's latest readings with its log, and notes the differences. */
+  private check(): void {
+    const { mesh, clock } = this.context;
+    if (mesh.isForgotten || mesh.isClone) return;
+
+    const isFirst = this.checkedMs === undefined;
+    this.checkedMs = clock.monotonicMs();
+    if (isFirst) this.noteMisplaced();
+
+    const before = this.seen;
+    this.seen = this.findSeries();
+
+    const nowMs = this.findNoteTime();
+    const sightings = [...this.seen.values(), ...this.listEnded(before)];
+    this.append(
+      sightings.flatMap((sighting) =>
+        this.compare(sighting, before.get(keyOfSeries(sighting.reading)), nowMs),
+      ),
+    );
+  }
+
+  /**
+   * Notes the sensors that went to another Pi while this Pi was off or had version 0.9.0, so that
+   * their past stays the same if they are later removed or given back.
+   */
+  private noteMisplaced(): void {
+    const { replica } = this.context;
+    const misplaced = this.listRecorded()
+      .filter(({ kind }) => kind !== "failure")
+      .filter((name) => isWiredElsewhere(replica, name) && listChanges(replica, name).length === 0);
+    this.append(misplaced.map((series) => this.describeUnlogged(series)));
+  }
+
+  /** Most entries only bring new values, and a Pi can have too many series to check them each time. */
+  private mayChangeSeries(entry: Entry): boolean {
+    if (entry.origin !== this.context.self || !hasReadings(entry.key))
+      return DEVICE_SOURCES.some((table) => table.has(entry.key));
+
+    const content = readingsIn(entry)
+      .map(({ key, room, settingsHash, restored }) => `${key} ${room} ${settingsHash} ${restored}`)
+      .sort()
+      .join();
+    if (this.contents.get(entry.key) === content) return false;
+
+    if (content === "") this.contents.delete(entry.key);
+    else this.contents.set(entry.key, content);
+    return true;
+  }
+
+  private findSeries(): ReadonlyMap<string, Sighting> {
+    const { replica, self } = this.context;
+    const found = new Map<string, Sighting>();
+    for (const { entry } of sampleRows(replica.state(self))) {
+      for (const reading of readingsIn(entry)) {
+        const key = keyOfSeries(reading);
+        const state = this.judge(reading);
+        // A wireless sensor's outdated reading can remain in another entry for a moment.
+        if (state === "gone" && found.has(key)) continue;
+        found.set(key, { reading, measuredMs: writtenAt(entry, reading), state });
+      }
+    }
+    return found;
+  }
+
+  /** Decides what a reading means for its room, in the same way as the room's current value. */
+  private judge(reading: StoredReading): SeriesChange["state"] {
+    const { replica, self } = this.context;
+    const { sensor, kind } = reading;
+    const device = officeDevices(replica).get(deviceOfSensor(sensor));
+    const isShown =
+      mayReport(replica, self, sensor) &&
+      matchesDevice(device, reading) &&
+      this.isInItsRoom(reading, device) &&
+      isListed(kind, officeMeasurements(replica));
+    if (!isShown) return "gone";
+
+    return sensorCounts(replica, sensor, kind) ? "counts" : "separate";
+  }
+
+  /**
+   * Whether a reading is in the room in which its sensor is now. This doesn't wait until the reading
+   * has been moved, because one edit can both move a fridge's probe and let it count.
+   */
+  private isInItsRoom({ sensor, room }: StoredReading, device: Device | undefined): boolean {
+    // An actuator can serve several rooms, and a script can name the room of each reading.
+    if (device?.role !== "sensor" || sensor === `${device.id}.${room}`) return true;
+    return this.context.use(devicesFeature).roomOf(device.id) === room;
+  }
+
+  /** Returns the series whose readings this Pi has deleted, unless another Pi has taken them over. */
+  private listEnded(before: ReadonlyMap<string, Sighting>): Sighting[] {
+    const devices = officeDevices(this.context.replica);
+    const channels = new Set([...this.seen.values()].map(({ reading }) => reading.key));
+
+    return [...before].flatMap(([key, sighting]) => {
+      if (this.seen.has(key)) return [];
+
+      const { reading } = sighting;
+      const device = devices.get(deviceOfSensor(reading.sensor));
+      // A room's bookings have no device, and any Pi can fetch them.
+      const isShared = device
+        ? isInNetwork(device) || isPushed(device)
+        : isHistoryKind(reading.kind);
+      const isHandover = isShared && !channels.has(reading.key) && this.judge(reading) !== "gone";
+      return isHandover ? [] : { ...sighting, state: "gone" };
+    });
+  }
+
+  /** Returns the changes that the log lacks. `previous` is the series at the last check. */
+  private compare(
+    { reading, measuredMs, state }: Sighting,
+    previous: Sighting | undefined,
+    nowMs: Millis,
+  ): SeriesChange[] {
+    const { replica, self } = this.context;
+    const { sensor, kind, room, restored } = reading;
+    const series = { origin: self, sensor, kind, room };
+    const last = listChanges(replica, series).findLast(({ atMs }) => atMs <= nowMs);
+    const isOrdinary = state === "counts" && countedWithoutLog(replica, series);
+    if (last === undefined ? isOrdinary : last.state === state) return [];
+
+    // A reading from before a restart can't continue a series. And if its device was removed while
+    // this Pi was off, the time of the removal is a better end than the present.
+    const isRemoved = isDeletedDevice(replica, deviceOfSensor(sensor));
+    if (restored && (last?.state === "gone" || isRemoved)) return [];
+
+    // A series begins with its first reading, which can be a moment older than this check.
+    const isNewReading = !restored && (previous === undefined || previous.state === "gone");
+    const beginsEarlier = isNewReading && state !== "gone" && measuredMs >= (last?.atMs ?? 0);
+    const change = {
+      sensor,
+      kind,
+      room,
+      state,
+      atMs: beginsEarlier ? Math.min(nowMs, measuredMs) : nowMs,
+    };
+    return last === undefined ? [this.describeStart(series, change, previous), change] : [change];
+  }
+
+  /** Returns the first note of a series, which describes the time before its first change. */
+  private describeStart(
+    series: SeriesName,
+    change: SeriesChange,
+    previous: Sighting | undefined,
+  ): SeriesChange {
+    if (previous?.state === "counts") {
+      const { restored } = previous.reading;
+      const isMisplaced = restored === 1 && isWiredElsewhere(this.context.replica, series);
+      return { ...change, atMs: 0, state: "counts", isMisplaced: isMisplaced ? 1 : undefined };
+    }
+
+    const isNew = !this.listRecorded().some((other) => keyOfSeries(other) === keyOfSeries(series));
+    return isNew && change.state !== "gone"
+      ? { ...change, atMs: 0 }
+      : this.describeUnlogged(series);
+  }
+
+  /** Returns a note that says how charts treat a series as long as it has no notes. */
+  private describeUnlogged(series: SeriesName): SeriesChange {
+    const { replica } = this.context;
+    const { sensor, kind, room } = series;
+    const state = countedWithoutLog(replica, series) ? "counts" : "separate";
+    const isMisplaced = isWiredElsewhere(replica, series) ? 1 : undefined;
+    return { sensor, kind, room, state, isMisplaced, atMs: 0 };
+  }
+
+  /** A clock that is far behind would date a change in the past, so the office's time replaces it. */
+  private findNoteTime(): Millis {
+    const ownMs = this.context.clock.wallMs();
+    const officeMs = officeWallMs(this.context);
+    return Math.max(1, Math.floor(officeMs - ownMs > HOUR_MS ? officeMs : ownMs));
+  }
+
+  private append(changes: readonly SeriesChange[]): void {
+    const [first] = changes;
+    if (first === undefined || this.log.append(changes)) return;
+
+    const device = deviceOfSensor(first.sensor);
+    this.context.counters.reached(limitFault("too-many-sensor-changes", { device }));
+  }
+}
