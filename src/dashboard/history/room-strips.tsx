@@ -4,8 +4,7 @@
 import { useMemo, useState } from "preact/hooks";
 import { PERIODS } from "#base/time/period-lengths";
 import type { OfficeHistoryDocument } from "#office/history/schemas";
-import { useQueryChoice, withQuery } from "../browser/address.ts";
-import { roomHref } from "../browser/route.ts";
+import { useQueryChoice } from "../browser/address.ts";
 import { ReadFailure } from "../connection/read-status.tsx";
 import { type ComfortSide, sideOf, type ValueRange } from "../parts/colour-scale.ts";
 import { type Option, Select } from "../parts/controls.tsx";
@@ -15,6 +14,7 @@ import { compareNames } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { CatchUpNotice } from "./catch-up-notice.tsx";
 import { useHoursOutOfRange } from "./out-of-range.ts";
+import { PastRoom } from "./past-room.tsx";
 import { type ChartPeriod, formatPeriod } from "./period.tsx";
 import { drawStrips, type Strip } from "./strip-pictures.tsx";
 import { type TimeMark, timeMarks } from "./time-marks.ts";
@@ -46,10 +46,11 @@ const LABEL_SHARE_MAX = { weekday: 0.97, time: 0.88, date: 0.88 };
 interface Props {
   readonly history: OfficeHistoryDocument;
   readonly period: ChartPeriod;
+  readonly presentRooms: ReadonlySet<string>;
 }
 
 /** Shows a row for each room. Pointing at a time shows the values of all rooms at that time. */
-export function RoomStrips({ history, period }: Props) {
+export function RoomStrips({ history, period, presentRooms }: Props) {
   const { format } = useLocale();
   const tCommon = useTexts("common");
   const t = useTexts("compare");
@@ -144,7 +145,7 @@ export function RoomStrips({ history, period }: Props) {
             return (
               <tr key={room}>
                 <th scope="row">
-                  <a href={withQuery(roomHref(room), sameChart)}>{name}</a>
+                  <PastRoom room={room} name={name} presentRooms={presentRooms} query={sameChart} />
                 </th>
                 <td class="strip" onPointerDown={trackPointer} onPointerMove={trackPointer}>
                   {picture}

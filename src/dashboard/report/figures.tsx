@@ -4,9 +4,9 @@ import { groupBy } from "#base/group-by";
 import type { ReportDocument, ReportFigures } from "#office/report/schemas";
 import { hasSeveralFloors } from "#office/rooms/shared/floor-key";
 import { useQueryChoice } from "../browser/address.ts";
-import { roomHref } from "../browser/route.ts";
 import { trueLast } from "../browser/sorting.ts";
 import { floorTitle } from "../floors/floors.tsx";
+import { PastRoom } from "../history/past-room.tsx";
 import { type Option, Select } from "../parts/controls.tsx";
 import { compareNames, roomText } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
@@ -45,8 +45,13 @@ const DISCOMFORT_TONES: Partial<Record<Column, string>> = {
   too_cold_h: "tone-cold",
 };
 
+export interface FiguresProps {
+  readonly report: ReportDocument;
+  readonly presentRooms: ReadonlySet<string>;
+}
+
 /** Shows a finished report's figures. A column is left out if no room has a value for it. */
-export function Figures({ report }: { readonly report: ReportDocument }) {
+export function Figures({ report, presentRooms }: FiguresProps) {
   const { formats } = useLocale().format;
   const tCommon = useTexts("common");
   const t = useTexts("report");
@@ -128,7 +133,7 @@ export function Figures({ report }: { readonly report: ReportDocument }) {
               {byFloor.get(title)?.map((room) => (
                 <tr key={room.room}>
                   <th scope="row">
-                    <a href={roomHref(room.room)}>{room.name}</a>
+                    <PastRoom room={room.room} name={room.name} presentRooms={presentRooms} />
                   </th>
                   {cells(room)}
                 </tr>

@@ -20,12 +20,13 @@ import { useRead } from "../connection/use-read.ts";
 import { floorsOf } from "../floors/floors.tsx";
 import { CatchUpNotice } from "../history/catch-up-notice.tsx";
 import { CsvButton } from "../history/csv-button.tsx";
+import { usePresentRooms } from "../history/past-room.tsx";
 import { StepButton } from "../history/period.tsx";
 import { type Option, Segmented, Select } from "../parts/controls.tsx";
 import { EmptyState, Loading, PageTitle } from "../parts/layout.tsx";
 import { roomText } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
-import { Figures } from "./figures.tsx";
+import { Figures, type FiguresProps } from "./figures.tsx";
 import { FINDING_ORDERS, RoomsLink } from "./room-order.tsx";
 
 const LENGTHS = ["week", "month"] as const;
@@ -110,8 +111,12 @@ export function ReportView({ office, period, floor }: Props) {
     floor === "" ? t("allRooms") : shownFloor?.title,
     isCurrentPeriod && tReport("soFar"),
   ];
+  const presentRooms = usePresentRooms(office);
   // `office` changes every second, so avoid rendering the unchanged report each time.
-  const body = useMemo(() => report && <Contents report={report} />, [report]);
+  const body = useMemo(
+    () => report && <Contents report={report} presentRooms={presentRooms} />,
+    [report, presentRooms],
+  );
   return (
     <article class="report">
       <PageTitle
@@ -168,7 +173,7 @@ export function ReportView({ office, period, floor }: Props) {
   );
 }
 
-function Contents({ report }: { readonly report: ReportDocument }) {
+function Contents({ report, presentRooms }: FiguresProps) {
   const { format } = useLocale();
   const tReport = useTexts("report");
   const { progress } = report;
@@ -202,7 +207,7 @@ function Contents({ report }: { readonly report: ReportDocument }) {
   return (
     <>
       <ol class="findings">{items}</ol>
-      <Figures report={report} />
+      <Figures report={report} presentRooms={presentRooms} />
       <p class="note">{[...limitSentences(report.rooms, format), tReport("method")].join(" ")}</p>
     </>
   );

@@ -1,8 +1,11 @@
 // Finds the devices that have a history, including those that the office no longer has.
 
+import { findNamed, matchNamed } from "#base/text/find-named";
 import type { FeatureContext } from "#feature/feature";
-import { officeDevices } from "../devices/devices.ts";
-import { findDeviceId } from "../devices/find-device.ts";
+import { orRefuse } from "#feature/operation";
+import { isDeviceIdTaken, officeDevices } from "../devices/devices.ts";
+import { findDeviceId, listNamedDevices } from "../devices/find-device.ts";
+import { deviceName } from "../devices/former-names.ts";
 import { deviceOfSensor } from "../devices/shared/device-id.ts";
 import type { History } from "./history.ts";
 
@@ -11,7 +14,7 @@ export function listSeries({ days, imports }: History) {
   return [...days.series(), ...imports.charts.listSeries()];
 }
 
-/** Works like `findDeviceId`, but also accepts any ID that has a history. */
+/** Works like `findDeviceId`, but also accepts the ID or the name of a former device with a history. */
 export function findRecordedDevice(
   text: string,
   { replica }: FeatureContext,
@@ -19,5 +22,11 @@ export function findRecordedDevice(
 ): string {
   const recorded = new Set(listSeries(history).map(({ sensor }) => deviceOfSensor(sensor)));
   const formerIds = [...recorded].filter((id) => !officeDevices(replica).has(id));
+
+  // A present device comes first, because it may have taken over the name of its predecessor.
+  if (!isDeviceIdTaken(replica, text) && matchNamed(listNamedDevices(replica), text).length === 0) {
+    const former = formerIds.map((id) => ({ id, name: deviceName(replica, id) }));
+    if (matchNamed(former, text).length > 0) return orRefuse(findNamed(former, text, "device")).id;
+  }
   return findDeviceId(replica, text, formerIds);
 }

@@ -25,7 +25,7 @@ import {
   sensorCounts,
 } from "../../devices/devices.ts";
 import { devicesFeature } from "../../devices/feature.ts";
-import { matchesDevice } from "../../devices/settings-hash.ts";
+import { matchesSettings } from "../../devices/settings-hash.ts";
 import { deviceOfSensor } from "../../devices/shared/device-id.ts";
 import {
   hasReadings,
@@ -34,7 +34,7 @@ import {
   sampleRows,
   writtenAt,
 } from "../../devices/stored-readings.ts";
-import { officeWallMs } from "../../nodes/office-clock.ts";
+import { nodesFeature } from "../../nodes/feature.ts";
 import { officeMeasurements } from "../../settings/tables.ts";
 import type { SeriesName } from "../storage/segment.ts";
 import type { SeriesChange } from "../tables.ts";
@@ -151,7 +151,7 @@ export class SeriesWatcher {
     const device = officeDevices(replica).get(deviceOfSensor(sensor));
     const isShown =
       mayReport(replica, self, sensor) &&
-      matchesDevice(device, reading) &&
+      matchesSettings(replica, reading) &&
       this.isInItsRoom(reading, device) &&
       isListed(kind, officeMeasurements(replica));
     if (!isShown) return "gone";
@@ -249,7 +249,7 @@ export class SeriesWatcher {
   /** A clock that is far behind would date a change in the past, so the office's time replaces it. */
   private findNoteTime(): Millis {
     const ownMs = this.context.clock.wallMs();
-    const officeMs = officeWallMs(this.context);
+    const officeMs = this.context.use(nodesFeature).time.nowMs();
     return Math.max(1, Math.floor(officeMs - ownMs > HOUR_MS ? officeMs : ownMs));
   }
 

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import SQLite from "better-sqlite3";
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { instant } from "#feature/fields";
+import { sensorCounts } from "#office/devices/devices";
 import { historyFeature } from "#office/history/feature";
 import type { ImportDocument } from "#office/history/schemas";
 import { type SendToPi, uploadImport } from "#office/history/shared/upload";
@@ -57,7 +58,7 @@ export const EVENTS: Readonly<Record<string, (scene: Scene) => unknown>> = {
   "older card": (scene) => restoreWithEntries(scene, "dataDir"),
   "restored backup": (scene) => restoreWithEntries(scene, "backup"),
   "replaced Pi": replacePi,
-  "removed sensor": removeSensor,
+  "edited sensor": editSensor,
   "full card": fillCard,
   "wrong clock": setWrongClock,
   import: importReadings,
@@ -137,8 +138,11 @@ async function replacePi({ office, member, other }: Scene): Promise<void> {
   await office.join();
 }
 
-/** Removes one of a Pi's two thermometers, and checks that its room's past stays as it was. */
-async function removeSensor({ office, member }: Scene): Promise<void> {
+/**
+ * Removes one of a Pi's two thermometers, or changes whether it counts, and checks that its room's
+ * past stays as it was.
+ */
+async function editSensor({ office, member, turns }: Scene): Promise<void> {
   const { pi } = member;
   const [kept, sensor] = member.sensors;
   if (kept === undefined || sensor === undefined) return;
@@ -150,11 +154,16 @@ async function removeSensor({ office, member }: Scene): Promise<void> {
   const draw = () => office.wait(pi.use(historyFeature).chart(query));
 
   const before = await draw();
-  await office.wait(pi.call(`DELETE /v1/devices/${sensor}`));
-  member.sensors = [kept];
+  if (turns === 1) {
+    await office.wait(pi.call(`DELETE /v1/devices/${sensor}`));
+    member.sensors = [kept];
+  } else {
+    const setting = { counts_for_room: !sensorCounts(pi.context.replica, sensor, "temperature") };
+    await office.wait(pi.call(`PATCH /v1/devices/${sensor}`, setting));
+  }
   const after = await draw();
   if (before.complete && JSON.stringify(after.points) !== JSON.stringify(before.points)) {
-    office.faults.push(`Removing ${sensor} has changed the past of its room.`);
+    office.faults.push(`Editing ${sensor} has changed the past of its room.`);
   }
 }
 
