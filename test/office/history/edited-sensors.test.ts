@@ -236,7 +236,12 @@ test("giving a voltage sensor to another Pi doesn't change which one counted", a
 test("the history follows a wireless sensor's move and its corrected kind", async (context) => {
   const { office, hall, add, patch, pass, read } = await createScene(context);
   await hall.setOffice({ mqtt: { url: "mqtt://broker" } });
-  await add("dial", hall, { platform: "", topic: "dial", kind: "temperature", room: "lab" });
+  await add("dial", hall, {
+    platform: "mqtt_sensor",
+    topic: "dial",
+    kind: "temperature",
+    room: "lab",
+  });
   office.broker.publish("dial", "22");
   await office.run(15 * SECOND_MS);
 
