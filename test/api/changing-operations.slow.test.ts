@@ -14,6 +14,7 @@ import { integrationsFeature } from "#integrations/feature";
 import { listStoredEvents } from "#office/access/audit/tables";
 import { calendarsFeature } from "#office/calendars/feature";
 import { agreed, NEW_PASSWORD, outcomeOf, PASSWORD } from "../office/access/small-office.ts";
+import { listReleaseAlerts } from "../office/life-cycle/release-office.ts";
 import { readSentences } from "../support/audit-log.ts";
 import { FakeUpdater } from "../support/fakes/updater.ts";
 import { MemoryOffice, OFFICE_FEATURES, ROOT, type Sender } from "../support/memory-office.ts";
@@ -207,6 +208,16 @@ test("every change is audited or routine, and no limited token reaches elsewhere
   await step("POST /v1/updates/rollout/resume");
   await step("DELETE /v1/updates/rollout");
   await step("POST /v1/nodes/{node}/restart", ["lab-pi"]);
+
+  const plug = office.addPlug("192.0.2.50", "tasmota");
+  const fan = { platform: "tasmota", name: "Fan", kind: "switch", address: "192.0.2.50" };
+  await lab.call("PUT /v1/devices/old-fan", fan);
+  await office.run(10 * SECOND_MS);
+  plug.fault = "slow";
+  await lab.call("DELETE /v1/devices/old-fan");
+  await office.run(MINUTE_MS);
+  const [failed] = await listReleaseAlerts(lab);
+  await step("DELETE /v1/releases/{id}", [String(failed?.figures.release)]);
 
   const hall = await office.add("hall-pi", "hall");
   await agreed(office);

@@ -63,6 +63,7 @@ const ROWS: Readonly<Record<string, keyof typeof RESULTS>> = {
   "GET /v1/audit-log": "adminRead",
 
   // Conflicts
+  "DELETE /v1/releases/{id}": "adminWrite",
   "GET /v1/conflicts": "adminRead",
   "GET /v1/conflicts/{id}": "adminRead",
   "POST /v1/conflicts/{id}/restore": "adminWrite",

@@ -6,6 +6,7 @@ import { mappingOf } from "#base/settings/values";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import type { SettingsDocument } from "#office/settings/schemas";
 import { READY_RULES } from "#office/settings/shared/ready-rules";
+import { listReleaseAlerts } from "../office/life-cycle/release-office.ts";
 import { AS_ADMINISTRATOR } from "../support/api-harness.ts";
 import {
   accessibilityIssues,
@@ -107,6 +108,26 @@ test("a critical alert leads, is silenced, and ends in the history", { skip }, a
   await silences.waitFor({ state: "detached" });
   assert.deepEqual(await pi.call("GET /v1/silences"), []);
   assert.deepEqual(problems, []);
+});
+
+test("the alert about a plug that wasn't released can be dismissed", { skip }, async (context) => {
+  const { pi, page, problems, press } = await openStore(context, 21);
+  const address = "192.0.2.50";
+  const plug = pi.office.addPlug(address, "tasmota");
+  await pi.addDevices({
+    actuators: [{ platform: "tasmota", name: "fan", kind: "switch", address }],
+  });
+  await pi.office.run(10 * SECOND_MS);
+  plug.fault = "slow";
+  await pi.call("DELETE /v1/devices/fan");
+  await pi.office.run(MINUTE_MS);
+
+  await openView(page, "Alerts");
+  await press("Dismiss");
+  await screenshot(page, "dismiss-release");
+  await page.getByRole("dialog").getByRole("button", { name: "Dismiss" }).click();
+  await page.getByRole("dialog").waitFor({ state: "detached" });
+  assert.deepEqual([await listReleaseAlerts(pi), problems], [[], []]);
 });
 
 test("a frost alert offers to stop counting its thermometer", { skip }, async (context) => {

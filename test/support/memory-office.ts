@@ -83,7 +83,8 @@ for (const [platform, entry] of Object.entries<ActuatorPlatform>(ACTUATOR_PLATFO
     const isOnBroker = "state_topic" in config || "discovery_id" in config;
     if (pi === undefined || isOnBroker) return createReal(config, deps);
     const { lan } = pi.office;
-    if ("address" in config && lan.knows(String(config.address))) {
+    const urlHost = "on_url" in config ? new URL(String(config.on_url)).host : undefined;
+    if (lan.knows(String("address" in config ? config.address : urlHost))) {
       const addressOf = (mac: string) => lan.addressOf(mac) ?? deps.addressOf?.(mac);
       const { process } = pi.host;
       const request: typeof lan.request = async (sent) => {

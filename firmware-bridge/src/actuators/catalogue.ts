@@ -28,6 +28,7 @@ import { discoverableEntity, entitySettings } from "../mqtt/settings.ts";
 import { chip, type OutputOf, pin } from "../sensors/platform.ts";
 import { discoveredInLan, lanSettings } from "../wifi/platforms.ts";
 import type { ActuatorDeps, ActuatorDriver, ValveDriver } from "./driver.ts";
+import { nameCommands, namePlug, nameUrls } from "./hardware.ts";
 
 function safetyLimit(description: string) {
   return v.exactOptional(v.pipe(durationText("0s", "7d"), v.description(description), toMillis));
@@ -164,14 +165,21 @@ export interface ActuatorPlatform {
    * device, and derives the device's id from them.
    */
   readonly discoverable?: DiscoveryRules;
+  /**
+   * Returns the names of the hardware that the settings refer to (see `hardware.ts`). The default is
+   * the id from `discoverable`. Hardware with a name is released once no device uses it. A wired
+   * relay needs no name, because it falls to its safe state by itself.
+   */
+  hardware?(config: CommonActuator): readonly string[];
   /** Loads and creates the driver, without contacting the device. */
   create(config: CommonActuator, deps: ActuatorDeps): Promise<ActuatorDriver | ValveDriver>;
 }
 
 /** Declares a platform, inferring the type of `create`'s config from `settings`. */
 function platform<const E extends v.ObjectEntries>(
-  parts: Omit<ActuatorPlatform, "settings" | "create"> & {
+  parts: Omit<ActuatorPlatform, "settings" | "hardware" | "create"> & {
     readonly settings: E;
+    hardware?(config: CommonActuator & OutputOf<E>): readonly string[];
     create(
       config: CommonActuator & OutputOf<E>,
       deps: ActuatorDeps,
@@ -271,6 +279,7 @@ export const ACTUATOR_PLATFORMS = {
     failSafe: { type: "timer" },
     isInNetwork: true,
     settings: plugSettings,
+    hardware: namePlug,
     discoverable: {
       settings: { ...discoveredInLan, kind: v.literal("switch"), channel: v.optional(v.number()) },
       id: ({ mac, channel }) => `shelly-${macDigits(mac)}${channel ? `-${channel}` : ""}`,
@@ -286,6 +295,7 @@ export const ACTUATOR_PLATFORMS = {
     isInNetwork: true,
     products: ["sonoff"],
     settings: plugSettings,
+    hardware: namePlug,
     create: async (config, deps) => {
       const { TasmotaActuator } = await import("./tasmota.ts");
       return new TasmotaActuator(config, deps);
@@ -321,9 +331,10 @@ export const ACTUATOR_PLATFORMS = {
           "is treated as failed.",
       ),
     },
-    create: async (config) => {
+    hardware: ({ on_url, off_url }) => nameUrls([off_url, on_url]),
+    create: async (config, deps) => {
       const { UrlActuator } = await import("./url.ts");
-      return new UrlActuator(config);
+      return new UrlActuator(config, deps);
     },
   }),
   mqtt: platform({
@@ -348,6 +359,7 @@ export const ACTUATOR_PLATFORMS = {
           "Without this topic, Watercooler can't confirm that the device has switched.",
       ),
     },
+    hardware: ({ topic, on_text, off_text }) => nameCommands(topic, [off_text, on_text]),
     create: async (config, deps) => {
       const { MqttActuator } = await import("./mqtt.ts");
       return new MqttActuator(config, deps);
@@ -408,6 +420,7 @@ export const ACTUATOR_PLATFORMS = {
         "The infrared transmitter to use. Defaults to the first transmitter on the Pi.",
       ),
     },
+    hardware: ({ device = "", on_code, off_code }) => nameCommands(device, [off_code, on_code]),
     create: async (config) => {
       const { InfraredActuator } = await import("./infrared.ts");
       return new InfraredActuator(config);
@@ -428,6 +441,15 @@ export const ACTUATOR_PLATFORMS = {
 export function failSafeOf(name: string): FailSafe | undefined {
   const platforms: Readonly<Record<string, ActuatorPlatform>> = ACTUATOR_PLATFORMS;
   return platforms[name]?.failSafe;
+}
+
+/** Returns the names of an actuator's hardware, or an empty list if it never needs a release. */
+export function nameHardware(
+  config: CommonActuator & { readonly platform: keyof typeof ACTUATOR_PLATFORMS },
+): readonly string[] {
+  const { hardware, discoverable }: ActuatorPlatform = ACTUATOR_PLATFORMS[config.platform];
+  if (hardware !== undefined) return hardware(config);
+  return discoverable === undefined ? [] : [discoverable.id({ ...config })];
 }
 
 /**

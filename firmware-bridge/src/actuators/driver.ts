@@ -10,7 +10,7 @@ import type { request } from "#base/http-request";
 import type { Fault } from "#base/problems/fault";
 import type { Switched } from "#base/readings/actuator";
 import { SECONDS_PLACEHOLDER } from "#base/readings/fail-safe";
-import { type Millis, SECOND_MS } from "#base/time/time";
+import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { OpenOutputLine } from "../buses/gpio/port.ts";
 import type { SensorDeps } from "../sensors/sensor.ts";
 
@@ -61,7 +61,8 @@ export interface ActuatorStatus {
 export interface ActuatorDriver {
   /**
    * Verifies the device's identity and returns its state, or undefined if it hasn't reported one
-   * yet. Omit this method if the device never reports its state.
+   * yet. Omit this method if the device never reports its state. It also cancels a timer that was
+   * set for an earlier safe state, and that would take the device out of its present one.
    */
   read?(): Promise<ActuatorStatus | undefined>;
   /** True if `read` returns no state because the device is in one that is neither on nor off. */
@@ -76,8 +77,8 @@ export interface ActuatorDriver {
   readonly hasTimer: boolean;
   /** Disconnects without switching, except that a relay falls to its safe state. Never rejects. */
   close(): Promise<void>;
-  /** Reverts our settings on a device that is being removed. Only call it in the safe state. */
-  release?(): Promise<void>;
+  /** Removes a timer that the device has stored as a setting. Only call it in the safe state. */
+  removeTimer?(): Promise<void>;
 }
 
 export type ClimateJob = "heating" | "cooling";
@@ -144,9 +145,19 @@ export interface ActuatorDeps extends SensorDeps {
   readonly openLine?: OpenOutputLine | undefined;
 }
 
-/** Replaces `{seconds}` in a URL or message with the duration for the device's timer. */
-export function withSeconds(command: string, forMs: Millis): string {
-  return command.replaceAll(SECONDS_PLACEHOLDER, String(wholeSeconds(forMs)));
+/** We never set a longer timer in a device, so a longer one belongs to someone else. */
+export const DEVICE_TIMER_MS_MAX = 2 * MINUTE_MS;
+
+/**
+ * Replaces `{seconds}` in a URL or message with the duration for the device's timer. The command
+ * for the safe state gets 0, which disables the timer, because the device has to stay in that state.
+ */
+export function withSeconds(
+  command: string,
+  { state, safe, forMs }: Readonly<Record<"state" | "safe", Switched>> & { readonly forMs: Millis },
+): string {
+  const seconds = state === safe ? 0 : wholeSeconds(forMs);
+  return command.replaceAll(SECONDS_PLACEHOLDER, String(seconds));
 }
 
 /**

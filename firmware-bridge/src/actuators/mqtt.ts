@@ -59,14 +59,15 @@ export class MqttActuator implements ActuatorDriver {
   }
 
   async switch(state: Switched, forMs: Millis): Promise<void> {
-    const { topic, on_text, off_text } = this.config;
+    const { topic, on_text, off_text, safe } = this.config;
     // Only keep the last report if it matches the new state, and if it arrived after the previous
     // command. So when we repeat "on", one lost report changes nothing, but a device that is gone
     // doesn't appear to confirm "on" forever.
     if (this.reported !== state || !this.hasReportedSinceCommand) this.reported = undefined;
     this.hasReportedSinceCommand = false;
 
-    await this.broker.publish(topic, withSeconds(state === "on" ? on_text : off_text, forMs));
+    const command = state === "on" ? on_text : off_text;
+    await this.broker.publish(topic, withSeconds(command, { state, safe, forMs }));
   }
 
   async close(): Promise<void> {

@@ -14,6 +14,7 @@ import {
   type ActuatorDeps,
   type ActuatorDriver,
   type ActuatorStatus,
+  DEVICE_TIMER_MS_MAX,
   wholeSeconds,
 } from "./driver.ts";
 import { addressTakenError, missingRelayError, type PlugConfig, reportedMac } from "./plug.ts";
@@ -92,6 +93,9 @@ export class ShellyActuator implements ActuatorDriver {
     // The IP address may have been given to another plug between the two requests.
     if (status.mac !== mac) throw addressTakenError(this.shelly.finder.address);
 
+    // A command without a timer cancels the one that we set while the safe state was different.
+    if (this.hasOutdatedTimer(status)) await this.switch(status.state, 0);
+
     const nowMs = this.deps.clock.monotonicMs();
     if (nowMs >= this.powerOnSetting.validUntilMs) {
       this.powerOnSetting = {
@@ -129,6 +133,12 @@ export class ShellyActuator implements ActuatorDriver {
   }
 
   async close(): Promise<void> {}
+
+  private hasOutdatedTimer({ state, cause, timerLeftMs = Infinity }: ActuatorStatus): boolean {
+    // The plug's clock only counts whole seconds, so the time that is left can seem a second longer.
+    const mayBeOurs = cause !== "button" && timerLeftMs <= DEVICE_TIMER_MS_MAX + SECOND_MS;
+    return mayBeOurs && state === this.config.safe;
+  }
 
   private async readGen1(): Promise<ActuatorStatus> {
     const { channel } = this.config;

@@ -7,6 +7,10 @@ const PLACEHOLDER = "{password}";
 /** Captures everything before the password in `http://user:password@host`, and the password. */
 const LOGIN = /^(\s*https?:\/\/[^/?#:]*:)([^/?#]+)(?=@)/i;
 
+export function hasPasswordPlaceholder(text: string): boolean {
+  return text.includes(PLACEHOLDER);
+}
+
 /** Replaces the placeholder with the URL-encoded password. */
 export function withPassword(url: string, password = ""): string {
   return url.replaceAll(PLACEHOLDER, encodeURIComponent(password));

@@ -6,7 +6,7 @@ import type { Switched } from "#base/readings/actuator";
 import { hasSeconds } from "#base/readings/fail-safe";
 import type { Millis } from "#base/time/time";
 import { askDevice } from "./device-request.ts";
-import { type ActuatorDriver, withSeconds } from "./driver.ts";
+import { type ActuatorDeps, type ActuatorDriver, withSeconds } from "./driver.ts";
 import { withPassword } from "./url-password.ts";
 
 interface UrlActuatorConfig {
@@ -22,7 +22,10 @@ interface UrlActuatorConfig {
 export class UrlActuator implements ActuatorDriver {
   readonly hasTimer: boolean;
 
-  constructor(private readonly config: UrlActuatorConfig) {
+  constructor(
+    private readonly config: UrlActuatorConfig,
+    private readonly deps: Pick<ActuatorDeps, "request"> = {},
+  ) {
     const { safe, on_url, off_url } = config;
 
     // A URL such as `/on?timer={seconds}` makes the device switch back by itself. That only counts
@@ -32,9 +35,10 @@ export class UrlActuator implements ActuatorDriver {
 
   /** Requests the URL for a state. `forMs` fills in its `{seconds}` placeholder, if it has one. */
   async switch(state: Switched, forMs: Millis): Promise<void> {
-    const { on_url, off_url, password } = this.config;
-    const url = withPassword(withSeconds(state === "on" ? on_url : off_url, forMs), password);
-    const { status, body } = await askDevice({ url });
+    const { on_url, off_url, password, safe } = this.config;
+    const command = withSeconds(state === "on" ? on_url : off_url, { state, safe, forMs });
+    const url = withPassword(command, password);
+    const { status, body } = await askDevice({ url }, this.deps);
 
     const { host } = new URL(url);
     if (status < 200 || status >= 300) {

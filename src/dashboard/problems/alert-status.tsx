@@ -14,6 +14,7 @@ import { roomName } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { ChartLink } from "./alert-parts.tsx";
 import { findSensor, type SensorChannel } from "./chart-link.ts";
+import { DismissRelease } from "./dismiss-release.tsx";
 import type { ProblemList } from "./reader-problems.ts";
 import { SilenceButton } from "./silences.tsx";
 
@@ -38,6 +39,7 @@ export function AlertStatus({ alerts }: { readonly alerts: ProblemList }) {
       )}
       {singleAlert && <ChartLink alert={singleAlert} />}
       {isAdministrator && !silencedUntil && <SilenceButton alerts={alerts} />}
+      {isAdministrator && singleAlert && <DismissRelease alert={singleAlert} />}
       {isAdministrator && thermometer && <StopCounting {...thermometer} />}
     </div>
   );

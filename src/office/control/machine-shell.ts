@@ -55,7 +55,7 @@ export abstract class MachineShell<Machine extends ControlCore, Event, Effect> {
     this.dispatch(event);
   }
 
-  /** Waits for the pending call, and releases the device. `how` says in which state to leave it. */
+  /** Waits for the pending call, and disconnects. `how` says in which state to leave the device. */
   async close(how: Parting): Promise<void> {
     this.dispatch({ type: "stop" });
     await this.call;

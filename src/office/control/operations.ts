@@ -16,6 +16,7 @@ import { filterByPeriod } from "../settings/period.ts";
 import type { ActuatorView } from "./actuator-views.ts";
 import { actuatorDocument, withCurrentValue } from "./actuator-views.ts";
 import type { Actuators } from "./actuators.ts";
+import { dismissRelease } from "./release/alerts.ts";
 import type { ActuatorDocument } from "./schemas.ts";
 import { actuatorSchema, switchBody, switchEventSchema } from "./schemas.ts";
 import { explainInEnglish } from "./shared/actuator-reason.ts";
@@ -97,6 +98,7 @@ export const controlOperations: readonly Operation<Control>[] = [
     answers: { 404: UNKNOWN },
     run: (call, { actuators }) => orRefuse(actuators.switchEvents(...resolveParams(call))),
   }),
+  dismissRelease,
 ];
 
 function resolveParams({ params, context }: ActuatorCall): [room: string, actuator: string] {

@@ -72,6 +72,12 @@ export class OwnValve
     return this.machine.appliedShift;
   }
 
+  /** The desired setpoint without the shift. It is undefined while the device's own one applies. */
+  get plainSetpoint(): Setpoint | undefined {
+    const { desired, appliedShift } = this.machine;
+    return typeof desired === "number" ? desired - appliedShift : desired;
+  }
+
   /** Whether an air conditioner is heating or cooling. */
   get job(): ClimateJob {
     return this.machine.job;

@@ -4,12 +4,12 @@
 
 import type { Change } from "#base/change";
 import type { NodeId } from "#base/id";
-import { parseMac } from "#base/mac";
 import { diagnose } from "#base/problems/diagnoses";
 import type { CodedDiagnosis, Diagnosis } from "#base/problems/diagnosis";
 import { mistakeAt, refusal } from "#base/problems/refusals";
 import { type InputMistake, mistakeLine, reason } from "#base/settings/mistake";
 import { Refused } from "#feature/operation";
+import { namePlug } from "#firmware-bridge/actuators/hardware";
 import { isSameButton } from "#firmware-bridge/actuators/infrared-codes";
 import { type DeviceConfig, discoverableOf, parseDevice } from "#firmware-bridge/catalogue";
 import type { Replica } from "#mesh/protocol/replica/replica";
@@ -220,12 +220,13 @@ function officeWideClaims({ config }: DeviceConfig): readonly Claim[] {
     return resource === undefined ? [] : [{ key: "platform", resource }];
   }
 
-  const relay = (plug: string) => `relay ${config.channel} of ${plug}`;
-  const mac = "mac" in config ? parseMac(config.mac ?? "") : undefined;
-  const byAddress = { key: "address", resource: relay(config.address.toLowerCase()) };
-  if (mac === undefined) return [byAddress];
+  const [relayAtAddress] = namePlug({ ...config, mac: undefined });
+  const byAddress = { key: "address", resource: relayAtAddress };
+  if (config.mac === undefined) return [byAddress];
+
+  const [relayWithMac] = namePlug(config);
   return [
-    { key: "mac", resource: relay(mac) },
+    { key: "mac", resource: relayWithMac },
     { ...byAddress, sharedAs: "known by MAC" },
   ];
 }

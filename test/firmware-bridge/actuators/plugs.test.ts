@@ -257,7 +257,7 @@ test("a Tasmota's button isn't cut short by a brief timer, and has no limit afte
 
   await driver.switch("off", 0);
   assert.ok(driver instanceof TasmotaActuator);
-  await driver.release();
+  await driver.removeTimer();
   plug.press();
   clock.advance(HOUR_MS);
   assert.equal(plug.isOn, true);

@@ -21,6 +21,8 @@ const NEVER_EDITED = [
   "dismissed-conflict",
   "exclusion",
   "history-import",
+  "release",
+  "release-setpoint",
   "join-code",
   "kept-room",
   "last-counting",

@@ -78,14 +78,14 @@ test("an unreachable device gets no command, and is not read again at once", () 
 });
 
 test("a device that is being closed gets no further calls until it is set to its safe state", () => {
-  const close = { type: "close", how: "removed", nowMs: 0 } as const;
+  const close = { type: "close", how: "safe", nowMs: 0 } as const;
 
   assert.deepEqual(play([COLD, { type: "stop" }, report("off"), COLD, close, COLD]), [
     "reading unknown read",
     "closing unknown",
     "closing reporting",
     "closing reporting",
-    "closed unknown switch-off release disconnect",
+    "closed unknown switch-off disconnect",
     "closed unknown",
   ]);
 });

@@ -178,7 +178,7 @@ httpPlatform.create = async (config, deps) => {
     hasTimer: true,
     async switch(state, forMs) {
       if (pi.host.process !== process || !pi.reachesPlugs) throw new Error("no answer");
-      const url = withSeconds(state === "on" ? on_url : off_url, forMs);
+      const url = withSeconds(state === "on" ? on_url : off_url, { ...config, state, forMs });
       await pi.office.lan.request({ method: "GET", url });
     },
     close: async () => {},

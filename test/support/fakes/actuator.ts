@@ -6,6 +6,8 @@ import type { ActuatorDriver, ActuatorStatus } from "#firmware-bridge/actuators/
 export class FakeActuator implements ActuatorDriver {
   state: Switched = "off";
   isBroken = false;
+  /** It accepts this many further commands without following them. */
+  loseCommands = 0;
   readonly changes: { readonly state: Switched; readonly atMs: Millis }[] = [];
   readonly hasTimer: boolean;
   readonly read?: () => Promise<ActuatorStatus>;
@@ -27,7 +29,8 @@ export class FakeActuator implements ActuatorDriver {
   async switch(state: Switched): Promise<void> {
     this.failIfBroken();
     this.commands.push({ state, atMs: this.nowMs() });
-    this.set(state);
+    if (this.loseCommands > 0) this.loseCommands -= 1;
+    else this.set(state);
   }
 
   async close(): Promise<void> {

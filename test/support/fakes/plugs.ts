@@ -164,7 +164,8 @@ export class FakePlug {
     if (state !== (this.log.at(-1)?.state ?? "off")) this.log.push({ state, atMs, source });
     if (state === "on") this.isTripped = false;
     this.source = source;
-    const seconds = this.model === "tasmota" && state === "on" ? this.tasmota.pulseS : commandS;
+    const startsPulse = this.model === "tasmota" && state !== this.tasmota.stateAfterPulse;
+    const seconds = startsPulse ? this.tasmota.pulseS : commandS;
     this.timer = seconds > 0 ? { fromMs: atMs, seconds } : undefined;
   }
 
@@ -189,8 +190,11 @@ export class FakePlug {
       if (tripMs < timerMs) {
         this.relay("off", "overpower", tripMs);
         this.isTripped = true;
-      } else
-        this.relay(this.model === "tasmota" || state === "on" ? "off" : "on", "timer", timerMs);
+      } else if (this.model === "tasmota") {
+        this.relay(this.tasmota.stateAfterPulse, "timer", timerMs);
+      } else {
+        this.relay(state === "on" ? "off" : "on", "timer", timerMs);
+      }
     }
   }
 }

@@ -1,4 +1,5 @@
 import type { HttpReply } from "#base/http-request";
+import type { Switched } from "#base/readings/actuator";
 import { type FakePlug, LIMIT_W, type PlugRequest } from "./plugs.ts";
 import { json } from "./shelly-api.ts";
 
@@ -18,6 +19,11 @@ export class TasmotaApi {
 
   get pulseS(): number {
     return this.pulse > 111 ? this.pulse - 100 : this.pulse / 10;
+  }
+
+  /** With `PowerOnState 5`, the timer starts when the relay goes off, and switches it on. */
+  get stateAfterPulse(): Switched {
+    return this.powerOnState === 5 ? "on" : "off";
   }
 
   answer({ url: { pathname, searchParams } }: PlugRequest): HttpReply {

@@ -111,6 +111,7 @@ export const AUDIT_EVENTS: Readonly<Record<string, AuditEventText>> = {
     words.say(deleted ? "restart-removed" : "restart", { pi: words.pi(id) }),
   "removed-reporter": ({ newFields }, words) =>
     words.say("reporter-removed", { name: textOf(newFields.name) }),
+  release: (_, words) => words.say("release-dismissed"),
   "dismissed-conflict": (_, words) => words.say("conflict-settled"),
   phone({ deleted, before }, words) {
     if (deleted) return words.say("phone-removed");

@@ -15,11 +15,10 @@ import { ANSWER_MS_MAX } from "./timing.ts";
 
 /**
  * How a closing controller leaves its device.
- * - "as-it-is" switches nothing. The next Pi takes over, or the device's own timer runs out.
+ * - "as-it-is" switches nothing. The next driver takes over, or the device is released.
  * - "safe" switches the device to its safe state.
- * - "removed" does the same, and also reverts the settings that we changed on the device.
  */
-export type Parting = "as-it-is" | "safe" | "removed";
+export type Parting = "as-it-is" | "safe";
 
 /**
  * The controller of one actuator. It inherits the fields that survive a failover, such as the
@@ -48,7 +47,7 @@ export interface ActuatorControl extends Omit<ActuatorMemory, "knownMs" | "isEnd
    * Returns the milliseconds until the next deadline that needs a check, or infinity if none does.
    */
   dueMs(policy: ActuatorPolicy): Millis;
-  /** Waits for any pending call, and then releases the device. Never rejects. */
+  /** Waits for any pending call, and then disconnects from the device. Never rejects. */
   close(how: Parting): Promise<void>;
 }
 

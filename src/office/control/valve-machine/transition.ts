@@ -13,7 +13,6 @@ import type { Fault } from "#base/problems/fault";
 import { type Millis, SECOND_MS } from "#base/time/time";
 import type { ClimateJob, ValveStatus } from "#firmware-bridge/actuators/driver";
 import type { ActuatorPolicy, MeasuredFacts } from "../inputs.ts";
-import type { Parting } from "../machine/control.ts";
 import { afterOfficeEvent, type OfficeEvent } from "../machine/core.ts";
 import { AGAIN_MS } from "../machine/timing.ts";
 import type { Competitors } from "../partition/missing-pis.ts";
@@ -44,12 +43,6 @@ type ReadResult =
 type CommandResult =
   { readonly type: "command-sent" } | { readonly type: "command-failed"; readonly fault: Fault };
 
-/** The last call has finished, so the device can be released. */
-interface Close {
-  readonly type: "close";
-  readonly how: Parting;
-}
-
 export type ValveEvent =
   | Check
   | ReadResult
@@ -57,7 +50,7 @@ export type ValveEvent =
   | OfficeEvent
   /** This Pi is about to stop serving the device. "close" follows once no call is pending. */
   | { readonly type: "stop" }
-  | Close;
+  | { readonly type: "close" };
 
 export type ValveEffect =
   /** Read the device, and respond with a `ReadResult`. */
@@ -82,8 +75,7 @@ export interface ValveStep {
  * 2. A command directly follows a successful read, and carries the last decision's setpoint.
  * 3. Nothing is sent while a setting that someone made on the device is in effect.
  * 4. A command that was sent isn't repeated within 30 seconds, or once it has been confirmed.
- * 5. No call starts after "stop". The only exception to this rule and to the second one is the
- *    command that takes the shift off a removed device.
+ * 5. No call starts after "stop".
  */
 export function transition(machine: ValveMachine, event: ValveEvent): ValveStep {
   switch (event.type) {
@@ -98,7 +90,7 @@ export function transition(machine: ValveMachine, event: ValveEvent): ValveStep 
     case "stop":
       return onStop(machine);
     case "close":
-      return onClose(machine, event);
+      return onClose(machine);
     default:
       // Events from people and other Pis, such as a manual override, take effect at the next check.
       return withoutEffects(afterOfficeEvent(machine, event));
@@ -162,18 +154,10 @@ function onStop(machine: ValveMachine): ValveStep {
 }
 
 /** Disconnects. The device keeps its setpoint, which is better than leaving the room cold. */
-function onClose(before: ValveMachine, { how }: Close): ValveStep {
-  const { phase, desired, appliedShift, job } = before;
-  if (phase.name !== "closing" || phase.pending !== undefined) return withoutEffects(before);
-
-  const machine: ValveMachine = { ...before, phase: { name: "closed" } };
-  const isShifted = typeof desired === "number" && appliedShift !== 0;
-  if (how !== "removed" || !isShifted) return { machine, effects: [{ type: "disconnect" }] };
-
-  // No Pi will control a removed device again, so it would keep our correction forever. Send it the
-  // setpoint without the shift.
-  const setpoint = desired - appliedShift;
-  return { machine, effects: [{ type: "set", setpoint, job }, { type: "disconnect" }] };
+function onClose(machine: ValveMachine): ValveStep {
+  const { phase } = machine;
+  if (phase.name !== "closing" || phase.pending !== undefined) return withoutEffects(machine);
+  return { machine: { ...machine, phase: { name: "closed" } }, effects: [{ type: "disconnect" }] };
 }
 
 function failCall(machine: ValveMachine, fault: Fault): ValveStep {

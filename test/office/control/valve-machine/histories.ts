@@ -110,7 +110,7 @@ export function playHistory(type: DeviceType, seed: number): readonly Step[] {
       return chance(0.1) ? { type: "command-failed", fault: FAULT } : { type: "command-sent" };
     }
     if (machine.phase.name !== "closing") return check();
-    return { type: "close", how: choose(["as-it-is", "safe", "removed"]) };
+    return { type: "close" };
   };
 
   return Array.from({ length: STEPS }, (_, at) => {

@@ -40,7 +40,7 @@ const OUTCOMES: Record<string, Partial<Record<ValveEvent["type"], readonly strin
   },
   "closing/reading": { "read-answered": ["closing"], "read-failed": ["closing"] },
   "closing/setting": { "command-sent": ["closing"], "command-failed": ["closing"] },
-  closing: { close: ["closed disconnect", "closed set disconnect"] },
+  closing: { close: ["closed disconnect"] },
   closed: {},
 };
 
@@ -60,7 +60,7 @@ function everyEvent(type: DeviceType, nowMs: number): readonly ValveEvent[] {
     "pause-learned": { sinceMs: nowMs },
     "run-learned": { sinceMs: nowMs },
     stop: {},
-    close: { how: "removed" },
+    close: {},
   };
   return Object.entries(events).map(([name, fields]) => ({ type: name, ...fields }) as ValveEvent);
 }
@@ -142,7 +142,7 @@ for (const type of ["valve", "unit"] as const) {
         if (!effects.some((effect) => effect.type === "read" || effect.type === "set")) continue;
 
         assert.ok(!isCalling);
-        assert.ok(!isStopped || (event.type === "close" && event.how === "removed"));
+        assert.ok(!isStopped);
         isCalling = true;
       }
     }
