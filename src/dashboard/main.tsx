@@ -8,6 +8,7 @@ import { ignoreInputIfFramed } from "./browser/framed.ts";
 import { syncNodeClock } from "./browser/node-clock.ts";
 import { loadChoices, settingsWith } from "./browser/preferences.ts";
 import { watchCredentials } from "./connection/credential-checks.ts";
+import { finishPageMove } from "./connection/page-move.ts";
 import { loadLanguage } from "./texts/load-language.ts";
 
 ignoreInputIfFramed();
@@ -16,12 +17,13 @@ ignoreInputIfFramed();
 // live connection reports a Pi that doesn't respond.
 void fetch("/", { method: "HEAD" }).then(syncNodeClock, () => {});
 
-void Promise.all([loadLanguage(settingsWith(loadChoices()).language), watchCredentials()]).then(
-  () => {
-    const page = document.getElementById("page");
-    if (page === null) return;
+const linkChecked = watchCredentials();
+finishPageMove();
 
-    page.textContent = "";
-    render(<App />, page);
-  },
-);
+void Promise.all([loadLanguage(settingsWith(loadChoices()).language), linkChecked]).then(() => {
+  const page = document.getElementById("page");
+  if (page === null) return;
+
+  page.textContent = "";
+  render(<App />, page);
+});

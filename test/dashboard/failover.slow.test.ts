@@ -1,13 +1,15 @@
 import assert from "node:assert/strict";
 import { createServer, type IncomingMessage } from "node:http";
 import test, { type TestContext } from "node:test";
+import type { Page } from "playwright-core";
+import { OLIVIA } from "../support/administrator.ts";
 import type { NodeProcess } from "../support/node-process.ts";
 import { RealOffice } from "../support/real-office.ts";
 import { until, WAIT_MS_MAX } from "../support/until.ts";
-import { openView, skip, WALL } from "./chromium.ts";
+import { chooseAction, openView, skip, WALL } from "./chromium.ts";
 import { inspect } from "./inspect.ts";
 import { browser } from "./shared-browser.ts";
-import { openSignedIn, signedIn } from "./sign-in.ts";
+import { openSignedIn, sendPassword, signedIn } from "./sign-in.ts";
 
 /** Starts two Pis, and opens the first one's dashboard as an administrator. */
 async function openOffice(context: TestContext) {
@@ -100,14 +102,64 @@ test("removing a stolen Pi also revokes all open join codes and the ticked accou
   assert.deepEqual(await listed("/v1/nodes?all=yes", "name"), ["lab"]);
 });
 
-test("the open dashboard of a removed Pi explains how to add the Pi again", {
+/** Waits until a page has moved to this address, and has nothing else left in it. */
+async function movedTo(page: Page, url: string): Promise<void> {
+  await until(`the page is at ${url}`, () => page.url() === url);
+}
+
+test("an administrator who removes the page's own Pi continues on another Pi", {
   skip,
 }, async (context) => {
   const { lab, hall, page } = await openOffice(context);
-  const removed = await lab.get<{ id: string }>("/v1/nodes/self/status");
+  const visited: string[] = [];
+  page.on("framenavigated", (frame) => visited.push(frame.url()));
 
-  await hall.send("DELETE", `/v1/nodes/${removed?.id}`);
+  await page.evaluate("location.hash = '#/pis/lab'");
+  await chooseAction(page, "Remove or replace");
+  await page.getByRole("dialog").getByRole("button", { name: "Remove lab" }).click();
 
-  await page.getByRole("heading", { name: "This Pi was removed from the office" }).waitFor();
+  await movedTo(page, `${hall.api}/#/pis/lab`);
+  const notice = page.getByRole("status").filter({ hasText: "This page has moved" });
+  await notice.waitFor();
+  await inspect(page, "moved-page");
+  await notice.getByRole("button", { name: "Sign in" }).click();
+  await sendPassword(page, OLIVIA.name, OLIVIA.password);
+  await signedIn(page);
+  assert.doesNotMatch(visited.join(), /wcs_/);
+
+  // The removed Pi explains how to add it again, and its address no longer holds the session.
+  await page.goto(`${lab.api}/`);
   await page.getByText("sudo watercooler join CODE").waitFor();
+  assert.equal(await page.evaluate("localStorage.getItem('watercooler.session')"), null);
+});
+
+test("open pages and wall screens leave a dead Pi's address once that Pi is replaced", {
+  skip,
+}, async (context) => {
+  const { office, lab, hall, page } = await openOffice(context);
+  const { token } = await lab.createToken({ name: "Wall screen", role: "view" });
+  await lab.send("PATCH", "/v1/settings", { access: { visitors: "none" } });
+  await office.agreed();
+
+  const [wall, sleeper] = [await browser.newPage(), await browser.newPage()];
+  context.after(() => Promise.all([wall.close(), sleeper.close()]));
+  // This page never reaches the second Pi's socket, so it misses the removal, as if it were asleep.
+  await sleeper.routeWebSocket(`${hall.api?.replace("http", "ws")}/**`, (socket) => socket.close());
+  await wall.goto(`${lab.api}/wall?theme=dark#token=${token}`);
+  await sleeper.goto(`${lab.api}/?degrees=F#token=${token}`);
+  await sleeper.getByText("2 of 2 Pis online").waitFor({ state: "attached" });
+  await sleeper.goto(`${lab.api}/#/devices`);
+  await sleeper.getByText("2 of 2 Pis online").waitFor({ state: "attached" });
+  await wall.locator(".wall").waitFor();
+
+  await lab.end("SIGKILL");
+  await page.getByText("1 of 2 Pis online").waitFor({ state: "attached" });
+  await hall.send("DELETE", "/v1/nodes/lab?successor=hall");
+
+  await movedTo(page, `${hall.api}/#/pis`);
+  await movedTo(wall, `${hall.api}/wall?theme=dark`);
+  await wall.locator(".wall").waitFor();
+  assert.equal(await wall.getByText("This page has moved").count(), 0);
+  await movedTo(sleeper, `${hall.api}/#/devices`);
+  assert.match(await sleeper.evaluate("localStorage.getItem('watercooler.choices')"), /"F"/);
 });

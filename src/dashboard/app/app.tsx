@@ -8,7 +8,9 @@ import { ClosedOffice } from "../access/closed-office.tsx";
 import { usePath } from "../browser/address.ts";
 import { applySettings, loadChoices, saveChoices, settingsWith } from "../browser/preferences.ts";
 import { type PageRoute, useRoute } from "../browser/route.ts";
-import { LiveClient, type LiveConnection } from "../connection/live.ts";
+import { useShared } from "../browser/shared.ts";
+import { LiveClient, type LiveConnection, type LiveListener } from "../connection/live.ts";
+import { HomeWatch } from "../connection/new-home.ts";
 import {
   applyMessage,
   isOfficeLost,
@@ -16,6 +18,7 @@ import {
   type NodeEvent,
   nodeEvents,
 } from "../connection/office.ts";
+import { arrival } from "../connection/page-move.ts";
 import { reloadAfterReconnect } from "../connection/read-cache.ts";
 import { noteOnlinePis, originsToTry } from "../connection/serving-pi.ts";
 import { may, refreshUser, useUser } from "../connection/user.ts";
@@ -50,6 +53,7 @@ const CompareView = lazy(async () => (await import("../history/compare-view.tsx"
 const ReportView = lazy(async () => (await import("../report/report-view.tsx")).ReportView);
 const ProblemsView = lazy(async () => (await import("../problems/problems-view.tsx")).ProblemsView);
 const SettingsView = lazy(async () => (await import("../settings/settings-view.tsx")).SettingsView);
+const MoveNotice = lazy(async () => (await import("../access/move-notice.tsx")).MoveNotice, null);
 const RecordingNote = lazy(async () => (await import("../demo/recording-note.tsx")).RecordingNote);
 
 const IS_WALL = location.pathname === "/wall";
@@ -68,6 +72,7 @@ export function App() {
   const { locale, office } = useLocaleFor(liveOffice);
   const { t } = locale;
   const route = useRoute();
+  const move = useShared(arrival);
 
   // The audience selects the problems to show. "everybody" is for screens that any passer-by can
   // see, and "users" for people who have opened the dashboard.
@@ -139,6 +144,7 @@ export function App() {
       </ProblemsContext.Provider>
       {FullScreenView === undefined && !isAccessDenied && mayHavePeople && <StayRegistered />}
       <AccessOverlays />
+      {move && FullScreenView === undefined && <MoveNotice wasSignedIn={move.wasSignedIn} />}
       {isFullScreen ? <AutomaticReload /> : <ReloadOffer />}
       <p class="visually-hidden" aria-live="polite">
         {events.map(({ name, event }) => t(`nodeEvents.${event}`, { name })).join(", ")}
@@ -250,7 +256,8 @@ function useOffice() {
   // Connect before the empty page is painted, so that the Pi can respond in the meantime.
   useLayoutEffect(() => {
     let latest: LiveOffice | undefined;
-    const client = new LiveClient({
+    const homeWatch = new HomeWatch();
+    const listener: LiveListener = {
       connection: (next) => {
         isOfficeLost.set(next.state === "lost");
         setConnection(next);
@@ -276,9 +283,11 @@ function useOffice() {
         if (newEvents.length > 0) setEvents(newEvents);
         latest = next;
         setOffice(next);
+        homeWatch.follow(next);
       },
-    });
+    };
 
+    const client = new LiveClient(listener, homeWatch);
     onShownRooms(() => client.sendShown());
     client.start();
   }, []);

@@ -66,6 +66,17 @@ export function forgetCredential(old: StoredToken): void {
   refused.set(refused.value.filter((stored) => stored !== old));
 }
 
+/** Deletes the session and the share link's token from this browser, without ending either. */
+export function forgetAllCredentials(): void {
+  store(storageKey("session"), undefined);
+  store(storageKey("token"), undefined);
+}
+
+/** Returns the token of the share link that this browser has opened, if any. */
+export function storedShareToken(): string | undefined {
+  return storedByKind.token?.token;
+}
+
 /** Stops using a credential until a Pi accepts it again. */
 export function noteRefusal(old: StoredToken): void {
   if (credential.value === old) refused.set([...refused.value, old]);

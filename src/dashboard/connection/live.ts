@@ -17,11 +17,14 @@ import { REMOVED_STATUS } from "#base/removed";
 import { parseJson } from "#base/text/json";
 import { credential } from "./credential.ts";
 import type { LiveMessage, LiveShow, LiveSnapshot } from "./live-messages.ts";
+import type { HomeWatch } from "./new-home.ts";
 import { waitForRenewal } from "./requests.ts";
 import {
   ACCESS_PATH,
+  ATTEMPT_MS_MAX,
   abortRequests,
   askedOrigin,
+  fetchStatus,
   forgetOffices,
   keepPageFiles,
   officeAt,
@@ -55,8 +58,6 @@ const JITTER = 0.4;
 const SILENCE_MS_MAX = 7_000;
 /** The last part of that timeout, which gives the browser time to deliver queued messages. */
 const UNREAD_MS = 1_000;
-/** The time limit for an attempt. A running Pi responds in a tenth of this time. */
-const ATTEMPT_MS_MAX = 4_000;
 /** The node that served the page is tried this long before the others. */
 const HEAD_START_MS = 300;
 /** How many other nodes to try at once. */
@@ -68,7 +69,7 @@ const SHOW_BYTES_MAX = 1_024;
 /** The message that asks for the readings of all rooms, which a new socket gets by default. */
 const SHOW_ALL = JSON.stringify({ type: "show" } satisfies LiveShow);
 
-interface Listener {
+export interface LiveListener {
   message(message: LiveMessage): void;
   connection(connection: LiveConnection): void;
   /** Called when a Pi responds, but no socket opened. The user may have no access to the office. */
@@ -95,7 +96,10 @@ export class LiveClient {
   /** The origins that have been tried in this round. */
   private tried: "home" | "all" = "home";
 
-  constructor(private readonly listener: Listener) {}
+  constructor(
+    private readonly listener: LiveListener,
+    private readonly homeWatch: HomeWatch,
+  ) {}
 
   /** Starts connecting. The client runs for as long as the page is open. */
   start(): void {
@@ -274,7 +278,7 @@ export class LiveClient {
     });
     this.after(waitMs, () => this.connect());
 
-    void this.reloadIfRemoved();
+    void this.leaveIfRemoved();
     void this.findLossReason();
   }
 
@@ -295,10 +299,18 @@ export class LiveClient {
     if (this.connection.state === "lost") this.setState({ ...this.connection, reason });
   }
 
-  /** A removed Pi serves a page that explains how to add it again, instead of the dashboard. */
-  private async reloadIfRemoved(): Promise<void> {
-    const isRemoved = (await fetchStatus(this.home + HEALTH_PATH)) === REMOVED_STATUS;
-    if (isRemoved && this.socket === undefined) location.reload();
+  /** Moves the page to another Pi if no socket opens because home has been removed. */
+  private async leaveIfRemoved(): Promise<void> {
+    const status = await fetchStatus(this.home + HEALTH_PATH);
+    if (this.socket !== undefined) return;
+    if (status === undefined) return this.homeWatch.checkSilentHome();
+    if (status !== REMOVED_STATUS) return;
+
+    // If this browser can't use any other Pi, as through an SSH tunnel, show the removed Pi's own
+    // page, which explains how to add it again. Otherwise, the next round checks again.
+    const canUseOthers = this.listener.others().some((origin) => origin !== this.home);
+    const verdict = await this.homeWatch.check();
+    if (verdict === "unknown" && !canUseOthers) location.reload();
   }
 
   private restartSilenceTimer(): void {
@@ -350,12 +362,4 @@ function discard(socket: WebSocket | undefined): void {
 async function isResponding(origin: string): Promise<boolean> {
   const status = await fetchStatus(origin + HEALTH_PATH);
   return status !== undefined && status !== REMOVED_STATUS;
-}
-
-/** Returns the HTTP status of a URL, or undefined if no response arrives in time. */
-async function fetchStatus(url: string): Promise<number | undefined> {
-  const request = new AbortController();
-  setTimeout(() => request.abort(), ATTEMPT_MS_MAX);
-  const options = { method: "HEAD", signal: request.signal };
-  return (await fetch(url, options).catch(() => undefined))?.status;
 }

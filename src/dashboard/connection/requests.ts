@@ -23,8 +23,8 @@ import { apiUrl, askedOrigin, officeAt, piFetch, wasOnline } from "./serving-pi.
 
 /** Used instead of an HTTP status when there was no response. */
 export const NO_ANSWER = 0;
-const UNAUTHORIZED = 401;
-const NOT_ALLOWED = 403;
+export const UNAUTHORIZED = 401;
+export const NOT_ALLOWED = 403;
 export const CHANGED_MEANWHILE = 412;
 const UNPROCESSABLE = 422;
 /** How long to wait for the page's own origin. A running Pi responds well within this time. */

@@ -12,6 +12,8 @@ import type { LiveOffice } from "./office.ts";
 import { originsFor } from "./pi-origins.ts";
 
 export const ACCESS_PATH = "/v1/access";
+/** The time limit for an attempt to reach a Pi. A running Pi responds in a tenth of this time. */
+export const ATTEMPT_MS_MAX = 4_000;
 /** How long to cache the office at an origin. The cache expires in case the browser has slept. */
 const OFFICE_KNOWN_MS = 30_000;
 /** The page's other files are fetched this long after the first data is shown. */
@@ -38,6 +40,14 @@ export function apiUrl(path: string): string {
 /** Sends a request to the serving Pi. By default, it is aborted if that Pi is lost. */
 export function piFetch(path: string, init: RequestInit = {}): Promise<Response> {
   return fetch(apiUrl(path), { signal: requests.signal, ...init });
+}
+
+/** Returns the HTTP status of a URL, or undefined if no response arrives in time. */
+export async function fetchStatus(url: string, headers: HeadersInit = {}) {
+  const request = new AbortController();
+  setTimeout(() => request.abort(), ATTEMPT_MS_MAX);
+  const options = { method: "HEAD", headers, signal: request.signal };
+  return (await fetch(url, options).catch(() => undefined))?.status;
 }
 
 /** Aborts all pending requests, since a browser would wait minutes for a Pi that has lost power. */
