@@ -15,6 +15,7 @@ import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
 import type { Feature, FeatureContext } from "#feature/feature";
 import { list } from "#feature/fields";
 import { operation } from "#feature/operation";
+import { records } from "#feature/reference";
 import { createHardware, type Hardware } from "#firmware-bridge/buses/hardware";
 import { ONLY, singleKey } from "#mesh/tables/keys";
 import { singleWriterTable } from "#mesh/tables/single-writer-table";
@@ -57,6 +58,7 @@ const findingsTable = singleWriterTable({
 export const doctorFeature: Feature<Doctor> = {
   tag: "Pis",
   tables: [findingsTable],
+  references: records(["device"], findingsTable),
   schemas,
   operations: [
     operation({

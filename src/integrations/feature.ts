@@ -10,6 +10,7 @@ import { diagnosisFields, englishOf } from "#base/problems/diagnosis";
 import type { Feature } from "#feature/feature";
 import { list, textParameter } from "#feature/fields";
 import { operation, Refused } from "#feature/operation";
+import { records } from "#feature/reference";
 import { alertsFeature } from "#office/alerts/feature";
 import { askFeature } from "#office/ask/feature";
 import { controlFeature } from "#office/control/feature";
@@ -24,7 +25,7 @@ import { thermostatsFeature } from "#office/thermostats/feature";
 import type { NodeServices } from "./context.ts";
 import { IntegrationsService } from "./load.ts";
 import * as schemas from "./schemas.ts";
-import { INTEGRATION_TABLES } from "./tables.ts";
+import { INTEGRATION_TABLES, logTable } from "./tables.ts";
 
 const UNKNOWN_DESTINATION =
   'There is no destination with this name. Run "watercooler settings" and look under ' +
@@ -33,6 +34,7 @@ const UNKNOWN_DESTINATION =
 export const integrationsFeature: Feature<IntegrationsService> = {
   tag: "Integrations",
   tables: INTEGRATION_TABLES,
+  references: records(["device", "room", "measurement", "pi"], logTable),
   schemas,
   operations: [
     operation({

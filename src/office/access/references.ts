@@ -9,13 +9,15 @@ import {
 } from "#feature/reference";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { auditTable } from "./audit/tables.ts";
-import { tokenTable } from "./tables.ts";
+import { administratorTable, tokenTable } from "./tables.ts";
 import { currentTokens, revocationOf } from "./tokens.ts";
 
 export const ACCESS_REFERENCES: readonly Reference[] = [
   { role: "parts", table: tokenTable, holds: ["device", "room"], list: listTokensAsParts },
   // A floor is only a text in its rooms, and a room can also vanish with the Pi that was in it.
   { role: "users", table: tokenTable, holds: ["room", "floor"], list: listTokensAsUsers },
+  // These name the Pi through which they were created.
+  ...records(["pi"], administratorTable, tokenTable),
   ...records(["device", "room", "floor", "measurement", "pi"], auditTable),
 ];
 

@@ -10,6 +10,7 @@
 
 import type { Feature } from "#feature/feature";
 import { liveList } from "#feature/live-list";
+import { records } from "#feature/reference";
 import { Alerts } from "./office-alerts.ts";
 import { alertOperations } from "./operations.ts";
 import * as schemas from "./schemas.ts";
@@ -19,6 +20,7 @@ import { isShownTo } from "./visibility.ts";
 export const alertsFeature: Feature<Alerts> = {
   tag: "Alerts",
   tables: ALERT_TABLES,
+  references: records(["device", "room", "measurement", "pi"], ...ALERT_TABLES),
   schemas,
   operations: alertOperations,
   live: [

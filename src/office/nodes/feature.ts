@@ -9,16 +9,31 @@
 
 import type { Feature } from "#feature/feature";
 import { liveList } from "#feature/live-list";
+import { records } from "#feature/reference";
 import { Nodes } from "./office-nodes.ts";
 import { nodeOperations } from "./operations.ts";
 import { piProblems } from "./problems.ts";
 import { restartTable, updaterTable } from "./restarts.ts";
 import * as schemas from "./schemas.ts";
-import { NODE_TABLES, piTable } from "./tables.ts";
+import {
+  aliveTable,
+  connectionsTable,
+  faultsTable,
+  NODE_TABLES,
+  nodeTable,
+  piTable,
+  removedPiTable,
+} from "./tables.ts";
 
 export const nodesFeature: Feature<Nodes> = {
   tag: "Pis",
   tables: [...NODE_TABLES, restartTable, updaterTable],
+  references: [
+    ...records(["pi", "room"], piTable),
+    ...records(["room"], nodeTable),
+    ...records(["pi"], aliveTable, connectionsTable, removedPiTable, restartTable),
+    ...records(["device", "room", "pi"], faultsTable),
+  ],
   schemas,
   operations: nodeOperations,
   live: [

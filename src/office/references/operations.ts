@@ -3,6 +3,7 @@
 
 import * as v from "valibot";
 import type { Change } from "#base/change";
+import { parseNodeId } from "#base/id";
 import type { FeatureContext } from "#feature/feature";
 import { list, optionalField, roomParameter, textParameter } from "#feature/fields";
 import { type Operation, operation } from "#feature/operation";
@@ -99,6 +100,10 @@ export const previewOperations: readonly Operation<OfficeLayout>[] = [
     answers: { 404: NO_SUCH_NODE },
     run: ({ params, query, context }, layout) => {
       const nodes = context.use(nodesFeature);
+      // A Pi that has never started has no devices, and isn't in any room.
+      const pis = [params.node, query.successor ?? ""].flatMap((text) => parseNodeId(text) ?? []);
+      if (pis.some((pi) => context.replica.state(pi) === undefined)) return [];
+
       const { id, room: oldRoom } = knownNode(params.node, nodes);
       // A successor takes over all of the Pi's devices, and only affects anything by moving.
       if (query.successor !== undefined) {

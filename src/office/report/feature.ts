@@ -7,6 +7,7 @@
 // When a Pi fails, its rooms have a gap from then on. Any other Pi produces the same report.
 
 import type { Feature } from "#feature/feature";
+import { records } from "#feature/reference";
 import { chartOperations } from "../history/operations.ts";
 import { reportOperations } from "./operations.ts";
 import { Reports } from "./reports.ts";
@@ -16,6 +17,7 @@ import { settingHistoryTable } from "./tables.ts";
 export const reportFeature: Feature<Reports> = {
   tag: "History and reports",
   tables: [settingHistoryTable],
+  references: records(["device", "room", "floor", "pi"], settingHistoryTable),
   schemas,
   operations: [...chartOperations, ...reportOperations],
   create: (context) => context.run(new Reports(context)),

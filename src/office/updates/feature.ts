@@ -10,6 +10,7 @@
 // healthy, or until an administrator resumes the rollout without it.
 
 import type { Feature } from "#feature/feature";
+import { records } from "#feature/reference";
 import { updateOperations } from "./operations.ts";
 import * as schemas from "./schemas.ts";
 import { cancelTable, skipTable, updateTable } from "./tables.ts";
@@ -19,6 +20,7 @@ import { updateProblems } from "./views.ts";
 export const updatesFeature: Feature<Updates> = {
   tag: "Pis",
   tables: [updateTable, cancelTable, skipTable],
+  references: records(["pi"], skipTable),
   schemas,
   operations: updateOperations,
   problems: updateProblems,

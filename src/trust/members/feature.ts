@@ -10,6 +10,7 @@
 
 import { type Fault, fault } from "#base/problems/fault";
 import type { Feature, FeatureContext } from "#feature/feature";
+import { records } from "#feature/reference";
 import { fullAccessOperation } from "./full-access.ts";
 import { reportNewCodes } from "./join-code-alerts.ts";
 import { checkKeptIds, joinCodeOperations, unrevokedCodes, usersOf } from "./join-codes.ts";
@@ -18,11 +19,12 @@ import { memberOperations } from "./members.ts";
 import { otherSubnetNotice } from "./other-subnet.ts";
 import { packageOperations } from "./package-operations.ts";
 import * as schemas from "./schemas.ts";
-import { MEMBER_TABLES } from "./tables.ts";
+import { admittedTable, joinCodeTable, MEMBER_TABLES } from "./tables.ts";
 
 export const membersFeature: Feature<{ context: FeatureContext; keptPackage: KeptPackage }> = {
   tag: "Pis",
   tables: MEMBER_TABLES,
+  references: records(["pi"], admittedTable, joinCodeTable),
   schemas,
   operations: [
     ...memberOperations,

@@ -1,8 +1,8 @@
 import type { Feature, FeatureContext } from "#feature/feature";
 import { liveList } from "#feature/live-list";
 import { permission } from "#feature/permission";
+import { parts } from "#feature/reference";
 import { mayUseRoom } from "#office/rooms/permissions";
-import { roomTable } from "#office/rooms/tables";
 import { allNotes, noteOperations } from "./operations.ts";
 import { noteSchema } from "./schemas.ts";
 import { noteTable } from "./tables.ts";
@@ -21,11 +21,7 @@ export const notesFeature: Feature<FeatureContext> = {
         requester.kind === "token" && mayUseRoom(requester, room, replica),
     ),
   ],
-  // Deleting a room also deletes its note.
-  impliedChanges: (changes) =>
-    roomTable
-      .writtenBy(changes)
-      .filter(({ value }) => value?.deleted)
-      .map(({ key: room }) => noteTable.change(room)),
+  // A note is a part of its room, so deleting the room also deletes the note.
+  references: [parts(noteTable, ["room"], (room) => ({ room }))],
   create: (context) => context,
 };

@@ -14,6 +14,8 @@ import {
 } from "#trust/members/schemas";
 import { packageLine, releaseLine } from "#trust/members/shared/install-line";
 import type { Cli } from "../../cli.ts";
+import { emptyIfFailed } from "../../client.ts";
+import { fetchDependents, formatDependents } from "../../dependents.ts";
 import { addPlaceFilters, explainEmpty, type Filters, fetchFiltered } from "../../filters.ts";
 import { describeCreator, localTime } from "../../format.ts";
 import {
@@ -245,8 +247,13 @@ async function removePi(
   // Prepare this text first, because we may be about to remove the Pi that we are talking to.
   const handover = successor ? await handoverText(cli, pi, successor) : "";
 
+  const replacement = successor && { successor: successor.id };
+  const dependents = await fetchDependents(cli, `/v1/nodes/${id}`, replacement).catch(
+    emptyIfFailed,
+  );
+
   const loss = { lost: lost ? "yes" : "no" };
-  const query = new URLSearchParams({ ...loss, ...(successor && { successor: successor.id }) });
+  const query = new URLSearchParams({ ...loss, ...replacement });
   // `reviewAfter` runs the removal, and then lists everything that still has full access to the
   // office.
   const review = await reviewAfter(cli, { node: id, ...loss }, () =>
@@ -256,9 +263,9 @@ async function removePi(
   const nextSteps = lost ? `\n${review.text}${STEPS_AFTER_LOSS}` : "";
   const removed = `${successor ? "the old " : ""}${name ?? shortId(id)}`;
   cli.report(
-    { id, name, successor: successor?.id ?? null, full_access: review.items },
+    { id, name, successor: successor?.id ?? null, full_access: review.items, dependents },
     `${handover}Permanently removed ${removed}. Its history and any settings that were changed ` +
-      `through it are kept.\n${nextSteps}`,
+      `through it are kept.\n${formatDependents(dependents)}${nextSteps}`,
   );
 }
 
