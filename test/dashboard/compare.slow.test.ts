@@ -26,6 +26,8 @@ test("the history only uses strong colours for values outside the room's own com
     room(`Office ${index + 1}`, 21 + (index % 3)),
   );
   const rooms = [room("Attic", 25), room("Cellar", 17), room("Gym", 26, 28), ...offices];
+  // Only the kitchen still exists in the office.
+  rooms.push(room("Kitchen", 22));
   const axis = { kind: "temperature", unit: "degC", from: hour(0), to: hour(168), step_s: 3_600 };
   await page.route("**/v1/history/rooms?kind=*", (route) =>
     route.fulfill({ json: { ...axis, complete: true, rooms } }),
@@ -43,6 +45,7 @@ test("the history only uses strong colours for values outside the room's own com
   await waitForText(rows.first(), /^Attic.*26\.0.*Above the room's comfort range/);
   assert.deepEqual([await coloured("above"), await coloured("below")], [["Attic"], ["Cellar"]]);
   await waitForText(page.locator(".times"), /Sun.*Mon.*Tue.*Wed.*Thu.*Fri.*Sat/);
+  assert.deepEqual(await rows.getByRole("link").allTextContents(), ["Kitchen"]);
   await screenshot(page, "compare");
   assert.deepEqual(await accessibilityIssues(page), []);
 

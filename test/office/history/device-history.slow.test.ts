@@ -54,13 +54,15 @@ test("a device keeps one history across rooms and Pis, even after its first Pi i
   await measure(attic, 45, "hall");
 
   const query = "device=desk&kind=temperature";
-  assert.deepEqual(await values(attic, query), [20, 15, 24], "another Pi's lie does not count");
+  // The step of the first move has the repeated 20 °C, and the first reading in the cellar.
+  const expected = [20, 17.5, 15, 24];
+  assert.deepEqual(await values(attic, query), expected, "another Pi's lie does not count");
 
   hall.host.process?.node.write(...simRemoval(lab.host.id), "durable");
   await attic.change([deviceTable.change("desk")]);
   await office.run(5_000);
   assert.ok(attic.context.replica.isRetired(lab.host.id));
-  assert.deepEqual((await values(attic, query)).slice(0, 3), [20, 15, 24]);
+  assert.deepEqual((await values(attic, query)).slice(0, 4), expected);
   await assert.rejects(values(attic, "device=chair&kind=co2"), /There is no device "chair"/);
 });
 
