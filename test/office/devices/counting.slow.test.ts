@@ -81,10 +81,13 @@ test("a sensor's CO₂ can count while its temperature is only charted", async (
   assert.deepEqual([await temperature(), (await room()).readings.co2?.value], [22, 600]);
   assert.ok(!(await alerts()).includes("thermometers-disagree"));
 
-  for (const [subject, value] of Object.entries({ "room=lab": 22, "device=air": 30 })) {
+  // The room's past keeps the mean of both thermometers.
+  await office.run(MINUTE_MS);
+  const charts = { "room=lab": [26, 22], "device=air": [30, 30] };
+  for (const [subject, values] of Object.entries(charts)) {
     const request = `GET /v1/history?${subject}&kind=temperature&from=-1h&step=1min`;
     const { points } = await office.wait(pi.call<HistoryDocument>(request));
-    assert.equal(points.at(-1)?.[1], value);
+    assert.deepEqual([points[0]?.[1], points.at(-1)?.[1]], values);
   }
 
   for (const invalid of ["no", ["temperature"], { warmth: false }, { temperature: 0 }]) {
