@@ -3,6 +3,8 @@ import { spawnSync } from "node:child_process";
 import test from "node:test";
 import { tables } from "#daemon/features";
 import { OLIVIA } from "../support/administrator.ts";
+import { ServedPlug } from "../support/fakes/plug-network.ts";
+import { FakePlug } from "../support/fakes/plugs.ts";
 import type { NodeProcess } from "../support/node-process.ts";
 import { RealOffice } from "../support/real-office.ts";
 import { until } from "../support/until.ts";
@@ -22,7 +24,7 @@ function sdCardContains({ plan }: NodeProcess, text: string): boolean {
 
 test("a replaced value in a private table is erased from every Pi's SD card", async (context) => {
   assert.deepEqual(
-    [...Object.keys(ROWS).map((key) => key.split("/")[0]), "password"].sort(),
+    [...Object.keys(ROWS).map((key) => key.split("/")[0]), "password", "release"].sort(),
     tables.privateLwwMaps.map(({ name }) => name).sort(),
   );
 
@@ -46,6 +48,21 @@ test("a replaced value in a private table is erased from every Pi's SD card", as
       () => !office.nodes.some((pi) => sdCardContains(pi, old)),
     );
   }
+
+  // A plug's release keeps its password after the device is removed, until the plug is safe.
+  const password = "HushPlug";
+  const served = await ServedPlug.start(new FakePlug("tasmota", { password }));
+  context.after(() => served.stop());
+  const { address, plug } = served;
+  const fan = { name: "fan", kind: "switch", platform: "tasmota", address, password };
+  await office.nodes[0]?.send("PUT", "/v1/devices/fan", fan);
+  await until("the plug has our timer", () => plug.tasmota.pulse > 0);
+  await office.nodes[0]?.send("DELETE", "/v1/devices/fan");
+  await until("the plug is released", () => plug.tasmota.pulse === 0);
+  await until(
+    "no card has the plug's password",
+    () => !office.nodes.some((pi) => sdCardContains(pi, password)),
+  );
 
   // No route shows the hash of a password, so the test reads it from the SD card.
   const [first = assert.fail(), second = assert.fail()] = office.nodes;

@@ -30,7 +30,7 @@ type ReleaseRow = LwwMapRow<string, Release | "done">;
  * Returns the names of a device's hardware, or an empty list if it needs no release. `mac` is the
  * MAC address that a plug has reported.
  */
-export function namesOf(device: ActuatorDevice, mac?: string): readonly string[] {
+function namesOf(device: ActuatorDevice, mac?: string): readonly string[] {
   const names = nameHardware(withMac(device.config, mac));
   return isInNetwork(device) ? names : names.map((name) => `${device.pi} ${name}`);
 }
