@@ -26,6 +26,7 @@ import { connectCommands } from "../../cli/in-process.ts";
 import { MemoryOffice, OFFICE_FEATURES } from "../../support/memory-office.ts";
 
 const ALL_TYPES = Object.entries(PROBLEM_TYPES) as [ProblemType, ProblemRules][];
+const ID_FIGURES = ["rule", "release"];
 const QUESTIONS = { en: "is everything working", pt: "está tudo a funcionar" } as const;
 const TERMINAL = { formats: terminalFormats("LC_TIME"), degrees: (degC: number) => `${degC} °C` };
 
@@ -47,8 +48,8 @@ test("every problem type has a title and a sentence with all its figures in both
     for (const language of ["en", "pt"] as const) {
       const sentence = problemSentence(problem, language);
       assert.doesNotMatch(`${problemTitle(problem, language)} ${sentence}`, /[{}?]/, type);
-      // A rule's ID only serves to tell alerts apart, so the sentence may leave it out.
-      for (const name of Object.keys(rules.example).filter((name) => name !== "rule")) {
+      // The ID of a rule or a release only tells alerts apart, so the sentence may leave it out.
+      for (const name of Object.keys(rules.example).filter((name) => !ID_FIGURES.includes(name))) {
         const other = { type, figures: { ...rules.example, [name]: "another" } };
         assert.notEqual(problemSentence(other, language), sentence, `${type} leaves out ${name}`);
       }
