@@ -166,8 +166,8 @@ test("in the first hour, a second Pi joins, a phone is registered and a target i
   await card(mobile, "Library").waitFor();
 
   await editRoom(desk);
-  desk.once("dialog", (dialog) => dialog.accept());
   await desk.getByRole("button", { name: "Delete" }).click();
+  await desk.getByRole("button", { name: "Delete room" }).click();
   await card(mobile, "Library").waitFor({ state: "detached" });
   await desk.getByRole("button", { name: "Add a room" }).waitFor();
 

@@ -83,7 +83,8 @@ function useSentences<C extends AuthoredChange>(
 ) {
   const locale = useLocale();
   const texts = settingsTexts(locale);
-  const sensors = devices.map(({ id, name }) => ({ key: id, name }));
+  const sensors =
+    devices.length > 0 ? new Map(devices.map(({ id, name }) => [id, name])) : undefined;
   const sentences = changeSentences(changes, {
     language: locale.settings.language,
     locale: locale.format.formats.locale,

@@ -15,6 +15,7 @@ import { ReadStatus } from "../connection/read-status.tsx";
 import { send, type WriteResult } from "../connection/requests.ts";
 import { type Read, useRead } from "../connection/use-read.ts";
 import { type Fields, Form } from "../forms/forms.tsx";
+import { TickedPis } from "../forms/ticked-pis.tsx";
 import { SecondaryButton } from "../parts/controls.tsx";
 import { Dialog } from "../parts/dialog.tsx";
 import { useLocale, useTexts } from "../texts/locale.ts";
@@ -142,6 +143,7 @@ export function FullAccessList({ list, removing = "", successor }: ListProps) {
           </span>
         </label>
       ))}
+      <TickedPis items={items} />
       <p class="muted">{t("review.effects")}</p>
     </fieldset>
   );

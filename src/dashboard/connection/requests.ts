@@ -25,6 +25,7 @@ import { apiUrl, askedOrigin, officeAt, piFetch, wasOnline } from "./serving-pi.
 export const NO_ANSWER = 0;
 export const UNAUTHORIZED = 401;
 export const NOT_ALLOWED = 403;
+export const CONFLICT = 409;
 export const CHANGED_MEANWHILE = 412;
 const UNPROCESSABLE = 422;
 /** How long to wait for the page's own origin. A running Pi responds well within this time. */

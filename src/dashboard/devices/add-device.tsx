@@ -3,6 +3,7 @@
 // answers are kept in the URL, so the back button returns to the previous step.
 
 import "./add-device.css";
+import { withQuery } from "../browser/address.ts";
 import { addDeviceHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { Allowed } from "../forms/allowed.tsx";
@@ -14,6 +15,7 @@ import { BrokerNote } from "./broker-note.tsx";
 import { DeviceForm } from "./device-form.tsx";
 import { DEVICE_KINDS, initialSettings, type Way } from "./device-kinds.ts";
 import { DiscoveredDevices } from "./discovered-devices.tsx";
+import { useReplacedId } from "./replacement.ts";
 
 /** For these ways, the wizard shows instructions that lead to discovery, instead of a form. */
 const WAYS_WITH_STEPS = ["bluetooth", "zigbee", "wifi", "dongle", "bus"] as const;
@@ -34,11 +36,15 @@ export function AddDevice({ office, ...answers }: Props) {
   const tDevices = useTexts("devices");
   const tCommon = useTexts("common");
   const room = office.rooms.get(answers.room)?.room;
+  const replaces = useReplacedId();
+  const stepHref = (step: { readonly kind?: KindName; readonly way?: Way } = {}) =>
+    withQuery(addDeviceHref({ ...step, room }), { replaces });
+  const replacementNote = replaces !== "" && <p class="note">{t("addingReplacement")}</p>;
   const kind = KIND_NAMES.find((name) => name === answers.kind);
 
   if (kind === undefined) {
     const kinds = KIND_NAMES.map((name) => ({
-      href: addDeviceHref({ kind: name, room }),
+      href: stepHref({ kind: name }),
       title: t(`kinds.${name}.title`),
       help: t(`kinds.${name}.help`),
       icon: DEVICE_KINDS[name].icon,
@@ -46,6 +52,7 @@ export function AddDevice({ office, ...answers }: Props) {
     return (
       <div class="add-device">
         <Title text={tDevices("addDevice")} back={tCommon("tabs.devices")} href="#/devices" />
+        {replacementNote}
         <DiscoveredDevices office={office} room={room} whenNone={tDevices("noNewDevices")} />
         <Choices question={t("whichKind")} choices={kinds} />
       </div>
@@ -56,14 +63,14 @@ export function AddDevice({ office, ...answers }: Props) {
   // lists further ways, whose forms add a device that the Pis don't discover.
   const { ways, ifNotFound = [] } = DEVICE_KINDS[kind];
   const title = t(`kinds.${kind}.title`);
-  const href = addDeviceHref({ kind, room });
+  const href = stepHref({ kind });
   // If this kind of device can only be connected in one way, skip the question.
   const hasChoice = ways.length > 1;
   const way = hasChoice
     ? [...ways, ...ifNotFound].find((candidate) => candidate === answers.way)
     : ways[0];
   const choiceOf = (option: Way) => ({
-    href: addDeviceHref({ kind, way: option, room }),
+    href: stepHref({ kind, way: option }),
     title: t(`ways.${option}.title`),
     help: t(`ways.${option}.help`),
   });
@@ -74,8 +81,9 @@ export function AddDevice({ office, ...answers }: Props) {
       {way !== undefined && hasChoice ? (
         <Title text={t(`ways.${way}.title`)} back={title} href={href} />
       ) : (
-        <Title text={title} back={tDevices("addDevice")} href={addDeviceHref({ room })} />
+        <Title text={title} back={tDevices("addDevice")} href={stepHref()} />
       )}
+      {replacementNote}
       {way === undefined ? (
         <>
           <Choices question={t("whichWay")} choices={ways.map(choiceOf)} />

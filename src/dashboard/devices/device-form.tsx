@@ -8,27 +8,31 @@ import "../forms/settings-form.css";
 import { useEffect, useState } from "preact/hooks";
 import { optionalText } from "#base/language/optional-text";
 import { failsSafely, mayKeepHeating } from "#base/readings/fail-safe";
-import type { Values } from "#base/settings/values";
+import { secretHint, type Values } from "#base/settings/values";
 import { MINUTE_MS } from "#base/time/time";
 import type { DeviceDetailsDocument, PlatformDocument } from "#office/devices/schemas";
 import { NAMED_PLATFORMS } from "#office/devices/shared/named-platforms";
-import { deviceHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { ReadStatus } from "../connection/read-status.tsx";
-import { failure, send } from "../connection/requests.ts";
+import { CONFLICT, failure, send, type WriteResult } from "../connection/requests.ts";
 import { useRead } from "../connection/use-read.ts";
+import { dependentsPath } from "../forms/dependents.tsx";
 import { FormContext } from "../forms/form-context.ts";
 import type { FormSchema } from "../forms/form-schema.ts";
 import { Form } from "../forms/forms.tsx";
 import { Field } from "../forms/settings-form.tsx";
 import { type SettingsTexts, settingsTexts } from "../forms/settings-texts.ts";
+import { useConfirmMove } from "../forms/use-confirm-move.tsx";
 import { useSaveEdit } from "../forms/use-save-edit.tsx";
 import { roomName } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { BrokerNote, needsBroker } from "./broker-note.tsx";
+import { findHardwareEdits, forOtherHardware } from "./hardware-change.ts";
 import { HeatingWarning } from "./heating-warning.tsx";
 import { PinChoice } from "./pin-choice.tsx";
+import { useFinishAdding } from "./replacement.ts";
 import { roomOfName } from "./room-choice.tsx";
+import { addSuccessor, useAskHardware } from "./same-hardware.tsx";
 import { TOPIC_SETTINGS, TopicPreview } from "./topic-preview.tsx";
 
 /** Matches the optional fields that are always visible, written as `platform.field`. */
@@ -73,6 +77,9 @@ export function DeviceForm({ office, id, settings, room }: Props) {
   const [edits, setEdits] = useState<Values>(room ? { place: roomName(room) } : {});
   const [mistakes, setMistakes] = useState<FormContext["mistakes"]>(new Map());
   const { saveEdit, conflictDialog } = useSaveEdit();
+  const { confirmMove, moveDialog } = useConfirmMove();
+  const { askHardware, hardwareDialog } = useAskHardware();
+  const finishAdding = useFinishAdding();
 
   // The stored settings that the edits are based on. They stop following the Pi's changes at the
   // first edit, so that saving can detect a conflict with someone else's change.
@@ -178,13 +185,13 @@ export function DeviceForm({ office, id, settings, room }: Props) {
     );
   };
 
-  const update = async () => {
+  const update = async (edited: Values) => {
     const base = { ...baseSettings, password: settings.password };
     // `saveEdit` merges the edits into the latest version. If someone else has changed the same
     // field, it asks the user in `conflictDialog`, which uses `labelOf` and `textOf`.
     const result = await saveEdit<DeviceDetailsDocument>(`/v1/devices/${id}`, {
       base,
-      edited: { ...values, password: values.password || undefined },
+      edited: { ...edited, password: edited.password || undefined },
       // The document lacks the settings if the session has expired.
       valuesOf: (latest) => ({
         ...(latest.settings ?? baseSettings),
@@ -204,8 +211,46 @@ export function DeviceForm({ office, id, settings, room }: Props) {
     return result;
   };
 
+  const replace = async (oldId: string) => {
+    const result = await addSuccessor(
+      oldId,
+      forOtherHardware(settings, { ...settings, ...edits }),
+      edits,
+    );
+    if (result.ok || result.status !== CONFLICT) return result;
+
+    // Two devices can't share a port, as they would if the user chose another probe of a board. The
+    // existing device then starts afresh instead. A conflict with a third device is refused again.
+    return update(forOtherHardware(baseSettings, values));
+  };
+
+  const save = async (oldId: string): Promise<WriteResult> => {
+    const hardware = await askHardware({
+      role: platform.role,
+      labels: findHardwareEdits(platform, baseSettings, values).map(
+        (name) => field(pathOf(name), "").title,
+      ),
+      hasStoredPassword: secretHint(values.password) !== undefined,
+    });
+    if (hardware === undefined) return failure(locale.t("nothingSaved"));
+
+    // A device without a room of its own is in its Pi's room, so it moves when it gets another Pi.
+    const isMoved = values.node !== baseSettings.node && baseSettings.room === undefined;
+    const plan = { node: String(values.node) };
+    const preview = isMoved ? dependentsPath(`/v1/devices/${oldId}`, plan) : undefined;
+    return confirmMove<unknown>({ name: String(values.name), preview }, () =>
+      hardware === "same" ? update(values) : replace(oldId),
+    );
+  };
+
+  const add = async () => {
+    const result = await addDevice(values, office);
+    if (result.ok) finishAdding(result.document.id);
+    return result;
+  };
+
   const submit = async () => {
-    const result = await (id === undefined ? addDevice(values, office) : update());
+    const result = await (id === undefined ? add() : save(id));
     if (result.ok) return result;
 
     // Show the Pi's error next to the invalid field, and reveal and focus that field.
@@ -255,6 +300,8 @@ export function DeviceForm({ office, id, settings, room }: Props) {
         {mayKeepHeating(platform.fail_safe, values) && <HeatingWarning />}
       </Form>
       {conflictDialog}
+      {hardwareDialog}
+      {moveDialog}
     </FormContext.Provider>
   );
 }
@@ -266,12 +313,9 @@ function findMqttFields(values: Values): Record<"required" | "hidden", readonly 
   return { required: ["topic"], hidden: ["discovery_id"] };
 }
 
-/** Adds a device, and opens its page. */
-async function addDevice({ place = "", password, ...settings }: Values, office: LiveOffice) {
+function addDevice({ place = "", password, ...settings }: Values, office: LiveOffice) {
   const room = roomOfName(String(place).trim(), office) || undefined;
   const device = { ...settings, room, password: password || undefined };
 
-  const result = await send<DeviceDetailsDocument>("POST", "/v1/devices", device);
-  if (result.ok) location.hash = deviceHref(result.document.id);
-  return result;
+  return send<DeviceDetailsDocument>("POST", "/v1/devices", device);
 }

@@ -15,13 +15,16 @@ import { EmptyState, Loading, PageTitle } from "../parts/layout.tsx";
 import { findSensor } from "../problems/chart-link.ts";
 import { ProblemNotes } from "../problems/notes.tsx";
 import { useProblems } from "../problems/reader-problems.ts";
+import { findBrokenReferences } from "../rules/broken-references.ts";
 import { roomName } from "../texts/format.ts";
 import { useTexts } from "../texts/locale.ts";
 import { BrokerNote, needsBroker } from "./broker-note.tsx";
 import { ConfirmThermometer } from "./counting.tsx";
 import { batteryLevel, DeviceState, DeviceWiring, piName } from "./device-list.tsx";
-import { channelTitle, DeviceActions, DeviceMenu } from "./device-settings.tsx";
+import { DeviceMenu } from "./device-menu.tsx";
+import { channelTitle, DeviceActions } from "./device-settings.tsx";
 import { Exclusions } from "./exclusions.tsx";
+import { ForgottenKinds } from "./forgotten-kinds.tsx";
 import { HeatingWarning } from "./heating-warning.tsx";
 import { RefusedValues } from "./refused-values.tsx";
 import { SubjectPage } from "./subject-page.tsx";
@@ -34,6 +37,7 @@ export function DevicePage({ office, id }: { office: LiveOffice; id: string }) {
   const { devices, readings, read } = useDevices(office, `?device=${id}`);
   const problems = useProblems().about("device", id);
   const ruleAlerts = useProblems().all.filter((alert) => findSensor(alert)?.device === id);
+  const brokenReferences = findBrokenReferences(useProblems().all, `device/${id}`);
   const isAdministrator = may(useUser(), "administer");
 
   const device = devices?.find((candidate) => candidate.id === id);
@@ -100,10 +104,10 @@ export function DevicePage({ office, id }: { office: LiveOffice; id: string }) {
         parent={{ title: tCommon("tabs.devices"), href: "#/devices" }}
         summary={<DeviceState device={device} problems={problems} />}
       >
-        <DeviceMenu office={office} device={device} />
+        <DeviceMenu office={office} device={device} devices={devices ?? []} />
       </PageTitle>
       {failure}
-      <ProblemNotes problems={ruleAlerts} />
+      <ProblemNotes problems={[...ruleAlerts, ...brokenReferences]} />
       {!(room && actuator) && <ProblemNotes problems={problems} />}
       {device.may_keep_heating && <HeatingWarning />}
       {device.warning && !device.may_keep_heating && <p class="note poor">{device.warning}</p>}
@@ -128,6 +132,7 @@ export function DevicePage({ office, id }: { office: LiveOffice; id: string }) {
             ))}
           </dl>
         )}
+        {isAdministrator && <ForgottenKinds device={device} readings={deviceReadings} />}
         <RefusedValues device={device} />
         {actuator && room && <RoomActuators actuators={[actuator]} room={room} />}
         {firstChart && <History measurements={[firstChart, ...otherCharts]} others={[]} />}

@@ -21,7 +21,6 @@ import type {
   PlatformDocument,
 } from "#office/devices/schemas";
 import { signalQuality } from "#office/devices/shared/signal";
-import { deviceHref } from "../browser/route.ts";
 import { useInterval } from "../browser/timers.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { ReadFailure, ReadStatus } from "../connection/read-status.tsx";
@@ -29,7 +28,9 @@ import { apiFetch, resultOf, send } from "../connection/requests.ts";
 import { useRead } from "../connection/use-read.ts";
 import { may, useUser } from "../connection/user.ts";
 import { HowToGetPermission } from "../forms/allowed.tsx";
+import { dependentsPath } from "../forms/dependents.tsx";
 import { Choice, type Fields, Form, InputField } from "../forms/forms.tsx";
+import { useConfirmMove } from "../forms/use-confirm-move.tsx";
 import { Folded, SmallButton } from "../parts/controls.tsx";
 import { helpHref } from "../parts/help-pages.ts";
 import { ProblemNotes } from "../problems/notes.tsx";
@@ -37,6 +38,7 @@ import { useProblems } from "../problems/reader-problems.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { piName, valuesText } from "./device-list.tsx";
 import { HeatingWarning } from "./heating-warning.tsx";
+import { useFinishAdding } from "./replacement.ts";
 import { RoomChoice, roomOfName } from "./room-choice.tsx";
 import { type AllSettings, REFRESH_MS, SETTINGS_PATH } from "./use-devices.ts";
 
@@ -200,6 +202,8 @@ function AddDiscoveredForm({ office, room: chosen, found, settings }: AddFormPro
   const t = useTexts("devices");
   // Keep the first suggestion, so that the buttons don't move if another Pi becomes the nearest.
   const [proposedRoom] = useState(chosen ?? office.nodes.get(found.node)?.room ?? office.self.room);
+  const { confirmMove, moveDialog } = useConfirmMove();
+  const finishAdding = useFinishAdding();
   const measures = (kind: string) => found.values.some((value) => value.kind === kind);
 
   const addDevice = async ({ room: typed = "", ...answers }: Fields) => {
@@ -219,15 +223,15 @@ function AddDiscoveredForm({ office, room: chosen, found, settings }: AddFormPro
     const device = { ...settings, ...answers, name, room };
 
     // A 1-Wire thermometer keeps its ID when it moves to another Pi, so update the existing device.
-    const movedDeviceSettings = settings.platform === "w1" && existing.document[found.id];
-    const result = await (movedDeviceSettings
-      ? send(
-          "PATCH",
-          `/v1/devices/${found.id}`,
-          patchBetween(movedDeviceSettings, { ...movedDeviceSettings, ...device }) ?? {},
+    const moved = settings.platform === "w1" && existing.document[found.id];
+    const path = `/v1/devices/${found.id}`;
+    const preview = dependentsPath(path, { room, node: settings.node });
+    const result = await (moved
+      ? confirmMove({ name: moved.name, preview }, () =>
+          send("PATCH", path, patchBetween(moved, { ...moved, ...device }) ?? {}),
         )
       : send("POST", "/v1/devices", { ...device, device_id: found.id }));
-    if (result.ok) location.hash = deviceHref(found.id);
+    if (result.ok) finishAdding(found.id);
     return result;
   };
 
@@ -235,29 +239,32 @@ function AddDiscoveredForm({ office, room: chosen, found, settings }: AddFormPro
     (place) => [place, tCommon(`contacts.${place}`)] as const,
   );
   return (
-    <Form button={t("useDevice")} submit={addDevice}>
-      {found.role === "actuator" && (settings.kind ?? "switch") === "switch" && (
-        <KindChoice settings={settings} />
-      )}
-      {(measures("contact") || "mounted_on" in settings) && (
-        <Choice
-          label={t("whichPlace")}
-          name="mounted_on"
-          options={[["", "…"], ...mountingOptions]}
-          required
-        />
-      )}
-      {found.needs_password && (
-        <InputField
-          label={t("password")}
-          name="password"
-          type="password"
-          autocomplete="new-password"
-          required
-        />
-      )}
-      <RoomChoice office={office} proposed={proposedRoom} />
-    </Form>
+    <>
+      <Form button={t("useDevice")} submit={addDevice}>
+        {found.role === "actuator" && (settings.kind ?? "switch") === "switch" && (
+          <KindChoice settings={settings} />
+        )}
+        {(measures("contact") || "mounted_on" in settings) && (
+          <Choice
+            label={t("whichPlace")}
+            name="mounted_on"
+            options={[["", "…"], ...mountingOptions]}
+            required
+          />
+        )}
+        {found.needs_password && (
+          <InputField
+            label={t("password")}
+            name="password"
+            type="password"
+            autocomplete="new-password"
+            required
+          />
+        )}
+        <RoomChoice office={office} proposed={proposedRoom} />
+      </Form>
+      {moveDialog}
+    </>
   );
 }
 

@@ -19,6 +19,8 @@ interface FormProps {
   readonly question?: string;
   /** Uses a small, secondary button. */
   readonly isMinor?: boolean;
+  /** Keeps the form from being submitted, for example while its preview is loading. */
+  readonly isDisabled?: boolean;
   submit(fields: Fields): Promise<WriteResult>;
   /** Runs after a successful submission, with the submitted values. */
   onSuccess?(fields: Fields): void;
@@ -68,6 +70,7 @@ export function Form(props: FormProps) {
           type="submit"
           class={question || isMinor ? "secondary small" : undefined}
           aria-busy={isBusy}
+          disabled={props.isDisabled}
         >
           {button}
         </button>
@@ -78,7 +81,8 @@ export function Form(props: FormProps) {
   );
 }
 
-interface FormDialogProps extends Pick<FormProps, "submit" | "onSuccess" | "children"> {
+interface FormDialogProps
+  extends Pick<FormProps, "isDisabled" | "submit" | "onSuccess" | "children"> {
   readonly title: string;
   /** The label of the submit button. The default is "Save". */
   readonly button?: string;

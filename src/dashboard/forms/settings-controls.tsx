@@ -18,6 +18,7 @@ import type { ReadingKind } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
 import { useForm } from "./form-context.ts";
 import { type controlFor, type FormSchema, isYes, listChoices } from "./form-schema.ts";
+import { storedRoomName } from "./stored-room.ts";
 
 export interface FieldProps {
   readonly schema: FormSchema;
@@ -88,7 +89,10 @@ export function Control(props: ControlProps) {
           ? unsetLabel
           : texts.t("standard", { value: texts.word(defaultValue) });
       // Despite their type, the choices can be numbers, which must not be converted to strings.
-      const words = (listChoices(schema, measurements) ?? []).map(
+      const choices = listChoices(schema, measurements) ?? [];
+      // The saved value stays in the list even if it is no longer offered, such as a removed Pi.
+      const isOffered = text === "" || choices.some((word) => String(word) === text);
+      const words = (isOffered ? choices : [...choices, text]).map(
         (word): Option => [word, texts.word(word).replaceAll("_", " ")],
       );
       const options: Option[] = [["", emptyLabel], ...words];
@@ -307,7 +311,8 @@ function splitAtCommas(text: string): readonly string[] {
 
 /** Edits a list with checkboxes if the choices are known, or else as comma-separated text. */
 function Words({ schema, name, path, id, value, change }: ControlProps) {
-  const { texts, rooms, measurements } = useForm();
+  const { texts, rooms, office, measurements } = useForm();
+  const { t } = useLocale();
   const [typed, setTyped] = useState("");
   const shown = value ?? schema.default;
   const chosen = Array.isArray(shown) ? shown.map(String) : [];
@@ -315,10 +320,12 @@ function Words({ schema, name, path, id, value, change }: ControlProps) {
     key: word,
     name: texts.word(word),
   }));
-  const options = name.endsWith("rooms") ? rooms : enumOptions;
+  const isRooms = name.endsWith("rooms");
+  const offered = isRooms ? rooms : enumOptions;
+  const [firstChosen] = useState(chosen);
   const changeWords = (words: readonly string[]) => change(words.length === 0 ? undefined : words);
 
-  if (options === undefined) {
+  if (offered === undefined) {
     return (
       <input
         id={id}
@@ -333,12 +340,17 @@ function Words({ schema, name, path, id, value, change }: ControlProps) {
     );
   }
 
+  // A saved value that is no longer offered, such as a deleted room, needs a checkbox to clear it.
+  const others = [...new Set([...firstChosen, ...chosen])]
+    .filter((word) => !offered.some(({ key }) => key === word))
+    .map((key) => ({ key, name: isRooms ? storedRoomName(key, office, t) : texts.word(key) }));
+  const options = [...others, ...offered];
   const toggle = (key: string) =>
     chosen.includes(key) ? chosen.filter((other) => other !== key) : [...chosen, key];
   // In some lists, selecting nothing means everything. An extra checkbox makes that visible.
   const everything = optionalText(texts.t, "unrestricted", `${path.split(".")[0]}/${name}`);
   return (
-    <fieldset class={options === rooms ? "words in-columns" : "words"} id={id}>
+    <fieldset class={isRooms ? "words in-columns" : "words"} id={id}>
       {everything && (
         <label class="everything">
           <input

@@ -8,6 +8,7 @@ import { useState } from "preact/hooks";
 import { mappingOf, type Values, withValue } from "#base/settings/values";
 import { newItemId } from "#office/settings/shared/item-id";
 import { focusOnOpen, SecondaryButton, SmallButton } from "../parts/controls.tsx";
+import { useTexts } from "../texts/locale.ts";
 import { useForm } from "./form-context.ts";
 import {
   controlFor,
@@ -19,6 +20,7 @@ import {
 } from "./form-schema.ts";
 import { SendTest } from "./send-test.tsx";
 import { Control, type FieldProps } from "./settings-controls.tsx";
+import { storedRoomName } from "./stored-room.ts";
 
 /** A section with at most this many settings shows all of them, even the rarely used ones. */
 const SHORT_SECTION_MAX = 4;
@@ -146,8 +148,16 @@ export type ListProps = Pick<FieldProps, "schema" | "path" | "value" | "change">
  * Edits a list of objects, such as notification destinations. The items are stored by ID. Each type
  * of item has its own schema, and is recognised by its fixed values, such as `to: "slack"`.
  */
-export function List({ schema, path, value, change }: ListProps) {
-  const { texts } = useForm();
+export function List({
+  schema,
+  path,
+  value,
+  change,
+  noteOf,
+}: ListProps & { noteOf?(id: string): ComponentChildren }) {
+  const { texts, office } = useForm();
+  const t = useTexts("common");
+  const nameRoom = (room: unknown) => storedRoomName(String(room), office, t);
   const items = mappingOf(value);
   const replace = (id: string, item: Values) => change({ ...items, [id]: item });
   return (
@@ -158,10 +168,18 @@ export function List({ schema, path, value, change }: ListProps) {
         const type = typeOfItem(schema, item);
         // A new item only has the constant values of its type.
         const isNew = Object.keys(item).length === Object.keys(fixedValues(type)).length;
-        const title = texts.value(type, itemPath, item) || texts.t("newItem");
+        const rooms = Array.isArray(item.rooms) ? item.rooms.map(nameRoom) : undefined;
+        const title = texts.value(type, itemPath, { ...item, rooms }) || texts.t("newItem");
         const remove = () => change(withValue(items, [id], undefined));
         return (
-          <Item key={id} path={itemPath} title={title} isNew={isNew} remove={remove}>
+          <Item
+            key={id}
+            path={itemPath}
+            title={title}
+            isNew={isNew}
+            note={noteOf?.(id)}
+            remove={remove}
+          >
             <Fields
               schema={type}
               path={itemPath}
@@ -195,29 +213,34 @@ interface ItemProps {
   readonly path: string;
   readonly title: string;
   readonly isNew: boolean;
+  /** Appears below the item, even while that is collapsed. */
+  readonly note: ComponentChildren;
   readonly children: ComponentChildren;
   remove(): void;
 }
 
 /** Shows one item of a list. It starts collapsed, unless it was just added or has an error. */
-export function Item({ path, title, isNew, children, remove }: ItemProps) {
+export function Item({ path, title, isNew, note, children, remove }: ItemProps) {
   const { texts, mistakes } = useForm();
   const [wasNew] = useState(isNew);
   const [isOpen, setOpen] = useState(isNew);
   const hasError = [...mistakes.keys()].some((key) => `${key}.`.startsWith(`${path}.`));
   return (
-    <details
-      class="item"
-      open={isOpen || hasError}
-      onToggle={({ currentTarget }) => setOpen(currentTarget.open)}
-    >
-      <summary ref={wasNew ? focusOnOpen : null}>{title}</summary>
-      <Mistake path={path} />
-      {isOpen && children}
-      <SecondaryButton onClick={remove}>
-        {texts.t("remove")}
-        <span class="visually-hidden"> ({title})</span>
-      </SecondaryButton>
-    </details>
+    <>
+      <details
+        class="item"
+        open={isOpen || hasError}
+        onToggle={({ currentTarget }) => setOpen(currentTarget.open)}
+      >
+        <summary ref={wasNew ? focusOnOpen : null}>{title}</summary>
+        <Mistake path={path} />
+        {isOpen && children}
+        <SecondaryButton onClick={remove}>
+          {texts.t("remove")}
+          <span class="visually-hidden"> ({title})</span>
+        </SecondaryButton>
+      </details>
+      {note}
+    </>
   );
 }

@@ -17,7 +17,9 @@ import { useRead } from "../connection/use-read.ts";
 import { DeviceList } from "../devices/device-list.tsx";
 import { RoomNames, roomOfName, useNameAndRoomTexts } from "../devices/room-choice.tsx";
 import { SubjectPage } from "../devices/subject-page.tsx";
+import { dependentsPath } from "../forms/dependents.tsx";
 import { type Fields, Form, InputField } from "../forms/forms.tsx";
+import { useConfirmMove } from "../forms/use-confirm-move.tsx";
 import { useSaveEdit } from "../forms/use-save-edit.tsx";
 import { listNeighbours, workingConnections } from "../mesh/mesh-layout.ts";
 import { SecondaryButton } from "../parts/controls.tsx";
@@ -149,6 +151,7 @@ function RenamePi({ office, pi, close }: Props & { close(): void }) {
   const t = useTexts("common");
   const texts = useNameAndRoomTexts();
   const { saveEdit, conflictDialog } = useSaveEdit();
+  const { confirmMove, moveDialog } = useConfirmMove();
   // `pending` holds a new name or room that the Pi hasn't applied yet.
   const valuesOf = ({ name, room, pending }: NodeDocument) => ({ name, room, ...pending });
   // Keep the values from when the dialog opened. `saveEdit` uses them to tell the user's changes
@@ -164,7 +167,12 @@ function RenamePi({ office, pi, close }: Props & { close(): void }) {
       name: name ? roomKey(name) : base.name,
       room: room && room !== shownRoom ? roomOfName(room, office) : base.room,
     };
-    return saveEdit(`/v1/nodes/${pi.id}`, { base, edited, valuesOf, ...texts });
+    const path = `/v1/nodes/${pi.id}`;
+    const isMoved = edited.room !== base.room;
+    const preview = isMoved ? dependentsPath(path, { room: edited.room }) : undefined;
+    return confirmMove({ name: pi.name, preview }, () =>
+      saveEdit(path, { base, edited, valuesOf, ...texts }),
+    );
   };
 
   const field = { maxLength: NAME_LENGTH_MAX };
@@ -182,6 +190,7 @@ function RenamePi({ office, pi, close }: Props & { close(): void }) {
       </Form>
       <RoomNames office={office} id="rooms" />
       {conflictDialog}
+      {moveDialog}
     </Dialog>
   );
 }

@@ -8,6 +8,7 @@ import { endTicked, FullAccessList, useFullAccess } from "../access/full-access.
 import { ADD_PI_HREF } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { fetchDocument, send } from "../connection/requests.ts";
+import { Dependents, dependentsPath, isChecking, useDependents } from "../forms/dependents.tsx";
 import { Choice, type Fields, Form } from "../forms/forms.tsx";
 import { RadioButtons } from "../parts/controls.tsx";
 import { Dialog } from "../parts/dialog.tsx";
@@ -77,6 +78,9 @@ function RemovalForm({ pi, successor, button, removed, close }: FormProps) {
   const lost = isStolen ? "yes" : "no";
   // Load everything that has full access to the office, so that the user can tick what to revoke.
   const accessList = useFullAccess(`?node=${pi.id}&lost=${lost}`);
+  const dependents = useDependents(
+    dependentsPath(`/v1/nodes/${pi.id}`, { successor: successor?.id }),
+  );
   const names = { name: pi.name, next: successor?.name ?? "" };
 
   const submit = async (ticked: Fields) => {
@@ -103,8 +107,9 @@ function RemovalForm({ pi, successor, button, removed, close }: FormProps) {
   };
 
   return (
-    <Form button={button} submit={submit} cancel={close}>
+    <Form button={button} isDisabled={isChecking(dependents)} submit={submit} cancel={close}>
       <p>{t(successor ? "replacePiHelp" : "removePiHelp", names)}</p>
+      <Dependents read={dependents} />
       <RadioButtons
         title={t("wasStolen")}
         options={[

@@ -1,14 +1,14 @@
 // The panel in which administrators add, edit and delete a room, and connect its calendar.
 
-import { Fragment } from "preact";
 import { useState } from "preact/hooks";
 import { isRoomName, PLACE_LENGTH_MAX, ROOM_NAME_LENGTH_MAX } from "#base/text/room-name";
 import type { FeedCheckDocument } from "#office/calendars/schemas";
 import type { NewRoom, RoomDocument } from "#office/rooms/schemas";
-import { deviceHref, piHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
-import { errorText, type FailedRequest, send } from "../connection/requests.ts";
+import { CONFLICT, errorText, type FailedRequest, send } from "../connection/requests.ts";
+import { dependentsPath } from "../forms/dependents.tsx";
 import { settingsTexts } from "../forms/settings-texts.ts";
+import { useConfirmMove } from "../forms/use-confirm-move.tsx";
 import { useSaveEdit } from "../forms/use-save-edit.tsx";
 import { valueText } from "../forms/value-text.ts";
 import {
@@ -21,9 +21,9 @@ import {
 import { compareNames, roomName, roomText } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { ComfortFields } from "./comfort-fields.tsx";
+import { DeleteRoom } from "./delete-room.tsx";
 import "./room-panel.css";
 
-const CONFLICT = 409;
 const ADDRESS_LENGTH_MAX = 2_000;
 
 interface Props {
@@ -53,6 +53,7 @@ export function RoomPanel({ office, room: existingRoom, close }: Props) {
   // `saveEdit` merges the user's edits with the latest version of the room. If someone else has
   // changed the same field, it asks in `conflictDialog` which value to keep.
   const { saveEdit, conflictDialog } = useSaveEdit();
+  const { confirmMove, moveDialog } = useConfirmMove();
   const [calendarAddress, setCalendarAddress] = useState("");
   const [isBusy, setBusy] = useState(false);
   const [status, setStatus] = useState("");
@@ -98,14 +99,22 @@ export function RoomPanel({ office, room: existingRoom, close }: Props) {
       building: t("building"),
       bookable: t("bookable"),
     };
-    return saveEdit<RoomDocument>(`/v1/rooms/${before.room}`, {
-      base: valuesOf(before),
-      edited: valuesOf({ ...before, ...edited }),
-      valuesOf,
-      labelOf: (path) => labels[path.join(".")] ?? texts.names.title(path.join(".")),
-      textOf: (path, value) =>
-        typeof value === "string" ? value : valueText(path.join("."), value, texts),
-    });
+    const resource = `/v1/rooms/${before.room}`;
+    const base = valuesOf(before);
+    const after = valuesOf({ ...before, ...edited });
+    const { floor = "", building = "" } = after;
+    const isMoved = after.floor !== base.floor || after.building !== base.building;
+    const preview = isMoved ? dependentsPath(resource, { floor, building }) : undefined;
+    const saveFields = () =>
+      saveEdit<RoomDocument>(resource, {
+        base,
+        edited: after,
+        valuesOf,
+        labelOf: (path) => labels[path.join(".")] ?? texts.names.title(path.join(".")),
+        textOf: (path, value) =>
+          typeof value === "string" ? value : valueText(path.join("."), value, texts),
+      });
+    return confirmMove({ name: roomName(before.room), preview }, saveFields);
   };
 
   const saveRoomAndCalendar = async () => {
@@ -231,6 +240,7 @@ export function RoomPanel({ office, room: existingRoom, close }: Props) {
         {existingRoom && <DeleteRoom room={existingRoom.room} />}
       </section>
       {conflictDialog}
+      {moveDialog}
     </>
   );
 }
@@ -273,49 +283,4 @@ function valuesOf({ name, floor, building, bookable, comfort_range = {} }: Edite
     bookable,
     comfort_range,
   };
-}
-
-/**
- * The button that deletes a room. It starts with a dry run, so that the user isn't asked to confirm
- * a deletion that the Pi would refuse.
- */
-function DeleteRoom({ room }: { readonly room: string }) {
-  const tCommon = useTexts("common");
-  const t = useTexts("room-panel");
-  const [failed, setFailed] = useState<FailedRequest>();
-  // The Pis and devices that are still in the room, and so prevent its deletion.
-  const blockers = (failed?.status === CONFLICT && failed.errors) || [];
-
-  const remove = async () => {
-    const path = `/v1/rooms/${room}`;
-    const checked = await send("DELETE", `${path}?dry_run=yes`);
-    setFailed(checked.ok ? undefined : checked);
-    if (!checked.ok || !confirm(t("deleteQuestion", { room: roomName(room) }))) return;
-
-    const result = await send("DELETE", path);
-    if (result.ok) location.hash = "#/";
-    else setFailed(result);
-  };
-
-  return (
-    <div class="delete-room">
-      <p class="actions">
-        <SmallButton onClick={remove}>{t("delete")}</SmallButton>
-        <span class="note">{t("deleteHint")}</span>
-      </p>
-      {failed && (
-        <p role="alert">
-          {blockers.length > 0
-            ? t("notEmpty", { room: roomName(room) })
-            : errorText(failed, tCommon)}
-          {blockers.map(({ place: [table, id = ""], detail }, index) => (
-            <Fragment key={id}>
-              {index === 0 ? " " : ", "}
-              <a href={table === "pi" ? piHref(id) : deviceHref(id)}>{detail}</a>
-            </Fragment>
-          ))}
-        </p>
-      )}
-    </div>
-  );
 }

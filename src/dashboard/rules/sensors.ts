@@ -4,6 +4,7 @@ import { useMemo } from "preact/hooks";
 import type { DeviceDocument } from "#office/devices/schemas";
 import type { ReadingDocument } from "#office/rooms/schemas";
 import { joinReads, useRead } from "../connection/use-read.ts";
+import type { DeviceNames } from "./sentence.ts";
 
 /** One kind of reading of one sensor, which a rule can watch. */
 export interface RuleSensor extends ReadingDocument {
@@ -20,17 +21,20 @@ export function useSensors() {
   );
   const [readings, devices] = read.data ?? [];
 
+  const names: DeviceNames = useMemo(
+    () => devices && new Map(devices.map(({ id, name }) => [id, name])),
+    [devices],
+  );
   const sensors = useMemo((): readonly RuleSensor[] => {
-    const names = new Map(devices?.map(({ id, name }) => [id, name]));
     return (readings ?? []).map((reading) => {
       const { device, channel, kind } = reading;
-      const name = names.get(device) ?? device;
+      const name = names?.get(device) ?? device;
       if (channel === kind) return { ...reading, key: device, name };
 
       // A channel such as "desk.temperature" belongs to the part "desk" of its device.
       const part = channel.slice(0, channel.lastIndexOf("."));
       return { ...reading, key: `${device}.${part}`, name: `${name} (${part})` };
     });
-  }, [readings, devices]);
-  return { sensors, read };
+  }, [readings, names]);
+  return { sensors, deviceNames: names, read };
 }

@@ -1,23 +1,41 @@
 // Describes an alert or automation rule in a sentence, using the user's language and temperature
-// unit, and the current names of rooms and devices.
+// unit, and the current names of rooms and devices. A rule stays when its room or device is removed,
+// and the name then says that it is missing.
 
+import { ACTUATOR_KINDS } from "#base/readings/actuator";
+import { deviceOfSensor } from "#office/devices/shared/device-id";
 import { describeRule, type WrittenRule } from "#office/settings/shared/rule-sentence";
 import type { LiveOffice } from "../connection/office.ts";
-import { roomName } from "../texts/format.ts";
+import { storedRoomName } from "../forms/stored-room.ts";
 import type { Locale } from "../texts/locale.ts";
-import type { RuleSensor } from "./sensors.ts";
+
+/** The names of all devices by their IDs, or undefined if they haven't been loaded. */
+export type DeviceNames = ReadonlyMap<string, string> | undefined;
 
 export function ruleSentence(
   rule: WrittenRule,
-  { actuators }: LiveOffice,
-  { format, settings }: Locale,
-  sensors: readonly Pick<RuleSensor, "key" | "name">[] = [],
+  office: LiveOffice,
+  { t, format, settings }: Locale,
+  devices?: DeviceNames,
 ): string {
   return describeRule(rule, {
     formats: format.formats,
     degrees: settings.degrees,
-    room: roomName,
-    sensor: (wanted) => sensors.find(({ key }) => key === wanted)?.name,
-    actuator: (id) => actuators.get(id)?.name,
+    room: (key) => storedRoomName(key, office, t),
+    sensor: (key) => deviceName(key, devices, t),
+    actuator: (id) => {
+      if (ACTUATOR_KINDS.some((kind) => kind === id)) return undefined;
+      return office.actuators.get(id)?.name ?? deviceName(id, devices, t);
+    },
   });
+}
+
+/** Names a device, or one of its sensors if `key` has the form `ID.PART`. */
+export function deviceName(key: string, devices: DeviceNames, t: Locale["t"]): string {
+  if (devices === undefined) return key;
+
+  const id = deviceOfSensor(key);
+  const name = devices.get(id);
+  if (name === undefined) return t("missing", { name: key });
+  return key === id ? name : `${name} (${key.slice(id.length + 1)})`;
 }

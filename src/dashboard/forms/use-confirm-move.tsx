@@ -1,0 +1,69 @@
+// Asks the user before a device, a Pi or a room is moved, if the move affects anything.
+
+import { useState } from "preact/hooks";
+import { failure, lacksPermission, send, type WriteResult } from "../connection/requests.ts";
+import { SecondaryButton } from "../parts/controls.tsx";
+import { Dialog } from "../parts/dialog.tsx";
+import { useTexts } from "../texts/locale.ts";
+import { Dependents, isChecking, useDependents } from "./dependents.tsx";
+
+interface Move {
+  /** The name of the thing that moves. */
+  readonly name: string;
+  /** The result of `dependentsPath`, or undefined if this edit doesn't move anything. */
+  readonly preview: string | undefined;
+}
+
+interface Question {
+  readonly name: string;
+  readonly preview: string;
+  answer(choice: "move" | "back"): void;
+}
+
+/**
+ * `confirmMove` calls `save` at once if the Pi says that the move affects nothing. Otherwise, it
+ * first waits for the user's answer in `moveDialog`, which must be rendered outside the form element.
+ */
+export function useConfirmMove() {
+  const t = useTexts("common");
+  const [question, setQuestion] = useState<Question>();
+
+  async function confirmMove<T>(
+    { name, preview }: Move,
+    save: () => Promise<WriteResult<T>>,
+  ): Promise<WriteResult<T>> {
+    if (preview === undefined) return save();
+
+    const dependents = await send<readonly unknown[]>("GET", preview);
+    if (dependents.ok && dependents.document.length === 0) return save();
+    // The user has already declined to sign in, so don't ask them anything else.
+    if (!dependents.ok && lacksPermission(dependents)) return dependents;
+
+    const choice = await new Promise<"move" | "back">((answer) =>
+      setQuestion({ name, preview, answer }),
+    );
+    setQuestion(undefined);
+    return choice === "move" ? save() : failure(t("nothingSaved"));
+  }
+
+  return { confirmMove, moveDialog: question && <MoveDialog {...question} /> };
+}
+
+function MoveDialog({ name, preview, answer }: Question) {
+  const t = useTexts("common");
+  const read = useDependents(preview);
+  const back = () => answer("back");
+  return (
+    <Dialog title={t("dependents.moveTitle", { name })} close={back}>
+      <div class="fields">
+        <Dependents read={read} />
+        <p class="actions">
+          <button type="button" disabled={isChecking(read)} onClick={() => answer("move")}>
+            {t("dependents.move")}
+          </button>
+          <SecondaryButton onClick={back}>{t("editConflict.back")}</SecondaryButton>
+        </p>
+      </div>
+    </Dialog>
+  );
+}
