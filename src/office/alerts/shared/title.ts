@@ -19,5 +19,6 @@ export function problemTitle(
   // A rule's title uses its message, such as "Open a window". Other titles ignore `say`.
   const say = type === "rule" && withoutFullStop(messageIn(language, String(figures.say)));
   const user = type === "reference-broken" && describeBrokenUser(figures, language);
-  return textsIn(language, "problem-titles")(type, { name: subject.name, say, user });
+  const { device } = figures;
+  return textsIn(language, "problem-titles")(type, { name: subject.name, say, user, device });
 }
