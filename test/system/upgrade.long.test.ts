@@ -1,11 +1,9 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { existsSync } from "node:fs";
 import { join } from "node:path";
-import test, { type TestContext } from "node:test";
+import test from "node:test";
 import { isDeepStrictEqual } from "node:util";
 import type { AlertDocument, ResolvedAlertDocument, SilenceDocument } from "#office/alerts/schemas";
-import type { MeshDocument, NodeDocument } from "#office/nodes/schemas";
 import { HttpSink } from "../integrations/integrations-sinks.ts";
 import { noMosquitto } from "../integrations/mosquitto.ts";
 import {
@@ -18,68 +16,13 @@ import {
 import { folder, run } from "../support/cli-harness.ts";
 import { NodeProcess } from "../support/node-process.ts";
 import { readCsvRows } from "../support/read-csv.ts";
-import { RealOffice } from "../support/real-office.ts";
 import { until } from "../support/until.ts";
 import { HeatedRooms } from "./upgrade/heated-rooms.ts";
+import { OLD_PROGRAM, OLDER, STEP_MS_MAX, skip, startOlderOffice } from "./upgrade/older-office.ts";
 import { addPastReadings, readStoredData } from "./upgrade/stored-data.ts";
 
-const STEP_MS_MAX = 120_000;
 /** A warning is sent within five minutes. */
 const MESSAGE_MS_MAX = 300_000;
-/** A built checkout of the previous version, which is 0.8.0 (commit 90c574f21). */
-const OLD = process.env.WATERCOOLER_OLD ?? "";
-const OLD_PROGRAM = join(OLD, "bin/watercooler.js");
-const skip =
-  OLD === "" || !existsSync(OLD_PROGRAM)
-    ? "set WATERCOOLER_OLD to an older, built checkout"
-    : false;
-const SIZE = 3;
-
-/** Runs the given command with the older program instead of this one. */
-const OLDER = [
-  process.execPath,
-  "-e",
-  `const { spawn } = require("node:child_process");
-   const args = process.argv.slice(1).map((one) =>
-     one.endsWith("bin/watercooler.js") ? ${JSON.stringify(OLD_PROGRAM)} : one);
-   const child = spawn(args[0], args.slice(1), { stdio: "inherit" });
-   for (const signal of ["SIGTERM", "SIGINT"]) process.on(signal, () => child.kill(signal));
-   child.on("exit", (code) => process.exit(code ?? 1));`,
-];
-
-async function startOlderOffice(t: TestContext, size = SIZE, prepare?: typeof writeYears) {
-  const office = new RealOffice();
-  const plans = await office.plan(
-    Array.from({ length: size }, (_, index) => ({ name: `pi-${index}` })),
-  );
-  const nodes = office.nodes;
-  nodes.push(...plans.map((plan) => new NodeProcess({ ...plan, prefix: OLDER })));
-  // The wrapper of the older program can't pass SIGKILL on.
-  t.after(() => Promise.all(nodes.map((node) => node.end("SIGTERM"))).then(() => office.remove()));
-
-  const agreed = async () => {
-    const meshes = await Promise.all(nodes.map((node) => node.get<MeshDocument>("/v1/mesh")));
-    return meshes.every((mesh) => mesh?.nodes === size && mesh.digest === meshes[0]?.digest);
-  };
-  const restartWith = async (index: number, prefix: readonly string[]) => {
-    const plan = plans[index];
-    assert.ok(plan);
-    await nodes[index]?.end("SIGTERM");
-    const node = new NodeProcess({ ...plan, prefix });
-    nodes[index] = node;
-    node.start();
-
-    await until(`all agree after ${plan.name} changed its version`, agreed, STEP_MS_MAX);
-    assert.equal(await node.push("box", 20 + index), 202);
-    const others = await Promise.all(nodes.map((peer) => peer.get<NodeDocument[]>("/v1/nodes")));
-    assert.ok(others.every((list) => list?.every(({ state }) => state === "online")));
-  };
-
-  await prepare?.(nodes);
-  for (const node of nodes) node.start();
-  await until("all nodes with the older version agree", agreed, STEP_MS_MAX);
-  return { nodes, restartWith };
-}
 
 test("a mesh is upgraded from an older version one node at a time, and can go back", {
   skip,
@@ -128,7 +71,7 @@ test("measurements keep their history, rule and senders in an upgrade, and in a 
   };
 
   await pi(0).setOffice({
-    office: { measurements: ["Tank level (L)"] },
+    measurements: { "Tank level": { name: "Tank level", unit: "L" } },
     rules: {
       low: { kind: "tank level", below: 100, say: "Refill the tank.", severity: "warning" },
     },
@@ -141,7 +84,7 @@ test("measurements keep their history, rule and senders in an upgrade, and in a 
 
   // The Pi that hasn't been updated adds another measurement.
   await restartWith(1, []);
-  await pi(0).setOffice({ office: { measurements: ["Tank level (L)", "Gas (m³)"] } });
+  await pi(0).setOffice({ measurements: { Gas: { name: "Gas", unit: "m³" } } });
   await checkRule(1, 20);
   await checkRule(0, 30);
 
