@@ -5,6 +5,7 @@ import test from "node:test";
 import type { Problem } from "#base/problems/problem";
 import type { HistoryDocument } from "#office/history/schemas";
 import { ALWAYS_OPEN, hasTimer, PASSWORD } from "../office/life-cycle/release-office.ts";
+import type { OfficeFile } from "../office/model/read-shown.ts";
 import { ServedPlug } from "../support/fakes/plug-network.ts";
 import { FakePlug } from "../support/fakes/plugs.ts";
 import { until } from "../support/until.ts";
@@ -38,6 +39,7 @@ test("an update switches no plug, and keeps the rules and the past", { skip }, a
   const kept = await Promise.all(
     MODELS.map((_, index) => addRunningPlug(`freezer-${index}`, index)),
   );
+  const sudden = await addRunningPlug("sudden", 2);
   const early = await addRunningPlug("early", 2);
   const late = await addRunningPlug("late", 2);
 
@@ -67,7 +69,7 @@ test("an update switches no plug, and keeps the rules and the past", { skip }, a
   );
   await until("all Pis agree", agreed);
   const to = new Date().toISOString();
-  const settings = await pi(0).get("/v1/office-file");
+  const settings = await pi(0).send<OfficeFile>("GET", "/v1/office-file");
 
   const assertUnchanged = async () => {
     for (const index of nodes.keys()) {
@@ -80,10 +82,20 @@ test("an update switches no plug, and keeps the rules and the past", { skip }, a
       );
     }
   };
-  for (const index of [0, 1, 2]) {
+  for (const index of [0, 1]) {
     await restartWith(index, []);
     await assertUnchanged();
   }
+
+  // This plug is removed before its updated Pi has had time to talk to it.
+  await restartWith(2, []);
+  await pi(1).send("DELETE", "/v1/devices/sudden");
+  await until("the plug is released", () => !sudden.isOn && !hasTimer(sudden), STEP_MS_MAX);
+  await pi(1).send("DELETE", "/v1/rules/sudden");
+  await until("all Pis agree", agreed);
+  delete settings.devices.sudden;
+  delete settings.rules.sudden;
+  await assertUnchanged();
 
   // A Pi can go back, and an updated Pi can release a plug meanwhile.
   await restartWith(0, OLDER);

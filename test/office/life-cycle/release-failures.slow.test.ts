@@ -219,3 +219,16 @@ test("a timer that someone else has set in a Tasmota is kept", async (context) =
   await office.run(MINUTE_MS);
   assert.equal(hardware.plug.tasmota.pulse, 3_700);
 });
+
+test("a plug that version 0.9.0 drove is released, even if it is removed right after the update", async (context) => {
+  const { office, hall, attic, hardware } = await runningFreezer(context, TASMOTA);
+  attic.kill();
+  for (const { key } of releaseTable.rows(hall.context.replica))
+    releaseTable.set(hall.context, key, undefined);
+  await attic.start();
+  await office.run(2 * SECOND_MS);
+
+  await hall.call(`DELETE ${PATH}`);
+  await office.run(30 * SECOND_MS);
+  assertReleased(hardware);
+});

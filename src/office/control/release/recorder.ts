@@ -2,36 +2,47 @@
 
 import type { FeatureContext } from "#feature/feature";
 import type { ActuatorConfig } from "#firmware-bridge/catalogue";
-import type { ActuatorRecord } from "../../devices/actuators/tables.ts";
+import { rowsOf } from "../../devices/actuators/tables.ts";
 import { type ActuatorDevice, officeDevices } from "../../devices/devices.ts";
+import { passwordTable } from "../../devices/tables.ts";
 import type { ActuatorControl } from "../machine/control.ts";
 import { OwnValve } from "../own-valve.ts";
 import { findMac, findOpenRelease, findUser, keyOf, listOpenReleases } from "./hardware.ts";
 import { plainSetpointTable, type Release, releaseTable } from "./tables.ts";
 
+/**
+ * Stores the release of hardware that version 0.9.0 has driven, because that version stored none.
+ * Call it as soon as this Pi serves the device, which may be removed before its driver is opened.
+ */
+export function recordEarlierUse(context: FeatureContext, device: ActuatorDevice): void {
+  const { replica } = context;
+  const { id, config, settings } = device;
+  const mac = "mac" in config ? undefined : findMac(replica, device);
+  const key = keyOf(context, device, mac);
+  const former = rowsOf(replica, device)[0]?.value;
+  if (key === undefined || (mac ?? former?.sent) === undefined) return;
+
+  const hasRelease = listOpenReleases(replica).some((open) => open.device.id === id);
+  if (hasRelease || releaseTable.get(replica, key) !== undefined) return;
+
+  const password = passwordTable.get(replica, id);
+  const isTripped = former?.tripped === undefined ? undefined : true;
+  releaseTable.set(context, key, { device: id, settings, mac, password, isTripped });
+}
+
 export class ReleaseRecorder {
   /** The MAC address that the plug has reported. */
   private mac: string | undefined;
   private key: string | undefined;
-  /** Whether version 0.9.0, which stored no releases, may have driven the hardware. */
-  private readonly wasDriven: boolean;
 
-  /**
-   * @param config - The settings with which the driver was opened, including the password.
-   * @param former - The actuator's newest row.
-   */
+  /** @param config - The settings with which the driver was opened, including the password. */
   constructor(
     private readonly context: FeatureContext,
     private device: ActuatorDevice,
     private readonly config: ActuatorConfig,
-    former: ActuatorRecord | undefined,
   ) {
-    const { replica } = context;
-    this.mac = "mac" in config ? undefined : findMac(replica, device);
+    this.mac = "mac" in config ? undefined : findMac(context.replica, device);
     this.key = keyOf(context, device, this.mac);
-
-    const hasRelease = listOpenReleases(replica).some((open) => open.device.id === device.id);
-    this.wasDriven = !hasRelease && (this.mac ?? former?.sent) !== undefined;
   }
 
   /** Whether a device still uses the hardware, or a stored release will make it safe. */
@@ -55,8 +66,7 @@ export class ReleaseRecorder {
 
     // Hardware that has never answered needs no release, so a mistyped address leaves no alert.
     const open = findOpenRelease(context.replica, key);
-    const isMissing = this.wasDriven && releaseTable.get(context.replica, key) === undefined;
-    if (!isInContact(control) && open === undefined && !isMissing) return;
+    if (!isInContact(control) && open === undefined) return;
 
     // Two HTTP or MQTT devices can use the same hardware, and must not overwrite each other forever.
     const stored = open?.release;
