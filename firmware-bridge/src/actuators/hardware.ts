@@ -33,8 +33,13 @@ export function nameUrls(urls: readonly string[]): readonly string[] {
 
 /**
  * Names a device by each of its commands. The topic or the transmitter alone isn't enough, because
- * several devices can share it.
+ * several devices can share it. The timer is left out, because it moves to the other command when
+ * the safe state changes.
  */
 export function nameCommands(channel: string, commands: readonly string[]): readonly string[] {
-  return commands.map((command) => `${channel} ${command.toLowerCase().replace(/\s/g, "")}`);
+  return commands.map((command) => {
+    const parts = command.toLowerCase().split(/[,;&]/);
+    const untimed = parts.filter((part) => !hasSeconds(part)).join() || parts.join();
+    return `${channel} ${untimed.replace(/\{seconds\}|[\s{}]/g, "")}`;
+  });
 }

@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
+import { ok } from "#base/result";
 import { DAY_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { listOpenReleases } from "#office/control/release/hardware";
 import { releaseTable } from "#office/control/release/tables";
@@ -221,10 +222,10 @@ test("a timer that someone else has set in a Tasmota is kept", async (context) =
 });
 
 test("a plug that version 0.9.0 drove is released, even if it is removed right after the update", async (context) => {
+  const olderVersion = context.mock.method(releaseTable, "set", () => ok(undefined));
   const { office, hall, attic, hardware } = await runningFreezer(context, TASMOTA);
   attic.kill();
-  for (const { key } of releaseTable.rows(hall.context.replica))
-    releaseTable.set(hall.context, key, undefined);
+  olderVersion.mock.restore();
   await attic.start();
   await office.run(2 * SECOND_MS);
 
