@@ -18,6 +18,7 @@ const NEVER_EDITED = [
   "device-generation",
   "device-past",
   "former-measurement",
+  "former-name",
   "dismissed-conflict",
   "exclusion",
   "history-import",
