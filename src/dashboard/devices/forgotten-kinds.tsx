@@ -58,11 +58,9 @@ export function ForgottenKinds({ device, readings }: Props) {
  * sends nothing at all has a fault, which forgetting must not hide.
  */
 function findAbandonedKinds(
-  { platform }: DeviceDocument,
+  { platform, stale_kinds = [] }: DeviceDocument,
   readings: readonly ReadingDocument[],
 ): readonly Kind[] {
-  const current = new Set(readings.filter(({ stale }) => !stale).map(({ kind }) => kind));
-  if (!NAMED_PLATFORMS.includes(platform) || current.size === 0) return [];
-
-  return [...new Set(readings.map(({ kind }) => kind))].filter((kind) => !current.has(kind));
+  const isSending = readings.some(({ stale }) => !stale);
+  return isSending && NAMED_PLATFORMS.includes(platform) ? stale_kinds : [];
 }

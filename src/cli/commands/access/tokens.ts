@@ -35,7 +35,7 @@ export const commands = {
         "--building <building>",
         "allow changes in this building only, or specify the building for --floor",
       )
-      .option("--device <device>", "allow readings for this device only (for the push role)")
+      .option("--sensor <device>", "allow readings for this sensor only (for the push role)")
       .option("--expires <duration>", "how long the token is valid, such as 12h or 30d", "never")
       .action(run(create));
     action("remove", "revoke an API token", '"Wall screen"')
@@ -80,12 +80,12 @@ interface CreateOptions {
   readonly room?: string;
   readonly floor?: string;
   readonly building?: string;
-  readonly device?: string;
+  readonly sensor?: string;
   readonly expires: string;
 }
 
 async function create(cli: Cli, name: string, options: CreateOptions): Promise<void> {
-  const { role, floor, building, device, expires } = options;
+  const { role, floor, building, sensor: device, expires } = options;
   const expires_at = expires === "never" ? null : await expiryAfter(cli, expires);
 
   // Fetch this before creating the token. If a request failed afterwards, the only copy of the
