@@ -27,7 +27,7 @@ export const MISFORTUNES = {
     await office.wait(pi.stop());
     return async () => {
       await office.live(MINUTE_MS);
-      await pi.start(dataDir);
+      await office.wait(pi.start(dataDir));
     };
   },
   "a Pi is cut off": async (office, pi) => {

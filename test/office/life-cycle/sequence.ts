@@ -37,7 +37,14 @@ export interface Outcome {
 
 export async function playSequence(steps: readonly Step[]): Promise<Outcome> {
   const cleanUps: (() => Promise<void>)[] = [];
-  const createOffice = () => new EditedOffice({ after: (cleanUp) => cleanUps.push(cleanUp) });
+  const createOffice = () => {
+    // Stopping a Pi can take virtual time, for example if a plug doesn't answer.
+    const office: EditedOffice = new EditedOffice({
+      after: (cleanUp) => cleanUps.push(() => office.wait(cleanUp())),
+    });
+    return office;
+  };
+
   try {
     const sequence = new Sequence(createOffice());
     await sequence.play(steps, createOffice());

@@ -64,9 +64,14 @@ async function observeHardware(office: EditedOffice): Promise<Facts> {
     if (isSensor(device)) return {};
 
     const plug = plugs.get(placeOf(device));
-    const state = plug?.isOn ? "on" : "off";
-    if (plug === undefined) return factsOf(`valve ${id}`, valves.get(placeOf(device)) ?? {});
+    if (plug === undefined) {
+      // Exception: a valve's setpoint includes a correction that is learnt over hours. Only the
+      // difference between heating and frost protection is compared.
+      const { setpoint = 0 } = valves.get(placeOf(device)) ?? {};
+      return factsOf(`valve ${id}`, { setpoint: setpoint > 20 ? "comfort" : setpoint });
+    }
 
+    const state = plug.isOn ? "on" : "off";
     // Exception: a Tasmota plug only gets its timer when it is first switched on, and keeps it. The
     // timer does nothing while the plug is off, so it is only compared while the plug is on.
     const isTimerIdle = plug.model === "tasmota" && !plug.isOn;
