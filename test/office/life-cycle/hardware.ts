@@ -3,11 +3,9 @@
 
 import assert from "node:assert/strict";
 import type { Switched } from "#base/readings/actuator";
-import { ACTUATOR_PLATFORMS, type ActuatorPlatform } from "#firmware-bridge/actuators/catalogue";
-import { withSeconds } from "#firmware-bridge/actuators/driver";
 import { FakePlug } from "../../support/fakes/plugs.ts";
 import { announceZigbee, zigbeeId } from "../../support/fakes/zigbee.ts";
-import type { MemoryOffice, MemoryPi } from "../../support/memory-office.ts";
+import type { MemoryOffice } from "../../support/memory-office.ts";
 
 /** The settings that tell a device which hardware to use. */
 export interface Wiring {
@@ -96,11 +94,6 @@ export class Hardware {
     office.broker.onPublish = (topic, text) => this.hear(topic, text);
   }
 
-  /** Lets a Pi use the HTTP switches. */
-  connect(pi: MemoryPi): void {
-    PIS.set(pi.host.parts.clock, pi);
-  }
-
   /** Makes all hardware unreachable, and returns the function that brings it back. */
   takeAway(): () => void {
     this.isAway = true;
@@ -160,27 +153,3 @@ export class Hardware {
     this.office.broker.publish(`zigbee2mqtt/valve-${number}`, { setpoint, action });
   }
 }
-
-/** The Pis of edited offices by their clocks, because a driver gets nothing else that tells its Pi. */
-const PIS = new WeakMap<object, MemoryPi>();
-
-// The real driver of an HTTP switch only uses real sockets, which don't run on virtual time. This
-// one requests the same URLs from the plugs in memory. Other offices are not affected.
-const httpPlatform: ActuatorPlatform = ACTUATOR_PLATFORMS.http;
-const createForOthers = httpPlatform.create;
-httpPlatform.create = async (config, deps) => {
-  const pi = PIS.get(deps.clock);
-  if (pi === undefined) return createForOthers(config, deps);
-
-  const { on_url = "", off_url = "" }: Wiring = { ...config, platform: "http" };
-  const { process } = pi.host;
-  return {
-    hasTimer: true,
-    async switch(state, forMs) {
-      if (pi.host.process !== process || !pi.reachesPlugs) throw new Error("no answer");
-      const url = withSeconds(state === "on" ? on_url : off_url, { ...config, state, forMs });
-      await pi.office.lan.request({ method: "GET", url });
-    },
-    close: async () => {},
-  };
-};

@@ -14,7 +14,7 @@ import {
   previewOf,
 } from "./oracle/broken-users.ts";
 import { checkConsequences } from "./oracle/consequences.ts";
-import { listDifferences } from "./oracle/differences.ts";
+
 import { type Accepted, Ledger } from "./oracle/ledger.ts";
 import { HardwareWatch } from "./oracle/leftovers.ts";
 import {
@@ -24,7 +24,7 @@ import {
   readCharts,
   readLastWeek,
 } from "./oracle/past.ts";
-import { describeTwin, observe, SETTLE_MS } from "./oracle/twin.ts";
+import { compareWithTwin, describeTwin, observe, SETTLE_MS } from "./oracle/twin.ts";
 import { FURNISHED, LEAK_TOPICS, type Setup } from "./setup.ts";
 import type { Action, Step } from "./steps.ts";
 
@@ -99,7 +99,7 @@ class Sequence {
     await twin.setUp(describeTwin(setup, ledger));
     for (const id of ledger.wetSensors) twin.broker.publish(setup.devices[id]?.topic ?? "", "on");
     await twin.live(SETTLE_MS);
-    faults.push(...listDifferences("twin", present, await observe(twin)));
+    faults.push(...compareWithTwin(present, await observe(twin), setup));
   }
 
   private async playStep(step: Step): Promise<void> {
@@ -119,6 +119,10 @@ class Sequence {
 
     const accepted: Accepted[] = [];
     for (const [action, via] of sides) {
+      // The edits of a Pi that has been removed never reach the office.
+      if (accepted.some(({ request }) => request.includes(`DELETE /v1/nodes/${via.host.id}`)))
+        break;
+
       for (const request of this.planRequests(action, { ...setup, taken })) {
         const preview = misfortune ? undefined : await this.readPreview(request);
         const outcome = await this.send(request, via);
@@ -177,10 +181,10 @@ class Sequence {
       return undefined;
     }
 
+    await office.run(2 * SECOND_MS);
     const accepted = { request, before, after: await office.readSetup(via) };
     this.faults.push(...checkConsequences(accepted));
     this.watch.record(accepted);
-    await office.run(2 * SECOND_MS);
     return accepted;
   }
 

@@ -2,12 +2,17 @@
 // use isn't switched by an edit.
 
 import type { FakePlug } from "../../../support/fakes/plugs.ts";
-import { type Hardware, placeOf } from "../hardware.ts";
-import { type Device, isSensor, type Setup } from "../setup.ts";
+import { FACTORY_DEGC, type Hardware, placeOf } from "../hardware.ts";
+import { COMFORT_DEGC, type Device, isSensor, type Setup } from "../setup.ts";
 import { type Accepted, parseRemoval } from "./ledger.ts";
 
-/** A valve whose thermostat is off only protects its room from frost. */
-const FROST_DEGC = 7;
+/**
+ * The setpoints that a released valve may have: its first one, frost protection, and the target.
+ *
+ * Exception: a valve has no safe state, because it regulates by itself. It keeps its last target,
+ * and only loses our correction for the room's thermometer.
+ */
+const UNCORRECTED_DEGC = [FACTORY_DEGC, 7, COMFORT_DEGC];
 
 export class HardwareWatch {
   /**
@@ -73,7 +78,7 @@ export class HardwareWatch {
     }
 
     for (const [place, { setpoint }] of this.hardware.valves)
-      if (!used.has(place) && setpoint > FROST_DEGC)
+      if (!used.has(place) && !UNCORRECTED_DEGC.includes(setpoint))
         faults.push(`leftover: ${place} stays at ${setpoint} °C`);
     return faults;
   }

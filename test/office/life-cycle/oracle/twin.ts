@@ -8,7 +8,7 @@ import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { type Alert, type EditedOffice, mapValues } from "../edited-office.ts";
 import { placeOf } from "../hardware.ts";
 import { isSensor, type Setup } from "../setup.ts";
-import { type Facts, factsOf } from "./differences.ts";
+import { type Facts, factsOf, listDifferences } from "./differences.ts";
 import type { Ledger } from "./ledger.ts";
 import { listFigures, readCharts } from "./past.ts";
 
@@ -44,6 +44,17 @@ export async function observe(office: EditedOffice): Promise<Facts> {
 
   facts.push(await observeHardware(office), await observeRecords(office));
   return Object.assign({}, ...facts);
+}
+
+export function compareWithTwin(office: Facts, twin: Facts, { pis }: Setup): string[] {
+  const faults = listDifferences("twin", office, twin);
+  if (!pis.some(({ isRemoved }) => isRemoved)) return faults;
+
+  // Exception: the readings that a Pi has published are removed with it, and a leak sensor doesn't
+  // repeat its "wet". The sensor then waits for its next reading, but its alert has to stay.
+  return faults.filter(
+    (fault) => !/^twin: (device leak\S* state|(room|chart) \S+ leak) /.test(fault),
+  );
 }
 
 function isComparable({ type, figures }: Alert): boolean {
@@ -101,13 +112,17 @@ async function observeRecords(office: EditedOffice): Promise<Facts> {
   ];
   // Exception: after a heater has switched, the report doesn't know its state for up to 5 minutes,
   // with or without an edit. The hours of heating are therefore only compared in rooms that aren't
-  // being heated, and "unknown" counts as none.
+  // being heated, and "unknown" counts as none. A plug's energy has the same gap after an outage.
   const rooms = report.rooms.map((row) => {
     const isHeated = heated.includes(row.room);
-    return listFigures(row.room, { ...row, heating_h: (!isHeated && row.heating_h) || null });
+    return listFigures(row.room, {
+      ...row,
+      energy_kwh: null,
+      heating_h: (!isHeated && row.heating_h) || null,
+    });
   });
   const floors = report.floors.map((row) =>
-    listFigures(`floor ${row.floor}`, { ...row, heating_h: null }),
+    listFigures(`floor ${row.floor}`, { ...row, energy_kwh: null, heating_h: null }),
   );
   return Object.assign(factsOf("chart", Object.fromEntries(charts)), ...rooms, ...floors);
 }
