@@ -1,4 +1,4 @@
-// Fixed sequences for the faults that people have met, and for those that generated ones found.
+// Fixed sequences for known kinds of fault, including those that generated sequences have found.
 
 import type { Choice, Edit } from "./edits.ts";
 import type { Misfortune } from "./misfortunes.ts";
@@ -87,5 +87,15 @@ export const CASES: Readonly<Record<string, readonly Step[]>> = {
   "a token's floor that is renamed": [step("rename a floor", "2")],
   "a token's floor that loses its last room": [step("move a room to another floor", "store", "1")],
   "a removed Pi": [step("remove a Pi", 1)],
+  "a Pi that is removed while it is cut off": [
+    during("a Pi is cut off", 1, step("remove a Pi", 1)),
+  ],
+  "a fan's hardware that gets a new device while its Pi is cut off": [
+    during("a Pi is cut off", 2, step("add a namesake instead", "fan")),
+  ],
+  "heaters that stop serving their rooms": [
+    during("a Pi is cut off", 2, step("change a plug's use", "heater", "light")),
+    step("change a plug's use", "boiler", "heating"),
+  ],
   "a replaced Pi": [step("replace a Pi", 2)],
 };
