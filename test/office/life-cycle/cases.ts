@@ -91,7 +91,16 @@ export const CASES: Readonly<Record<string, readonly Step[]>> = {
     during("a Pi is cut off", 1, step("remove a Pi", 1)),
   ],
   "a fan's hardware that gets a new device while its Pi is cut off": [
-    during("a Pi is cut off", 2, step("add a namesake instead", "fan")),
+    {
+      ...during("a Pi is cut off", 2, step("add a namesake instead", "fan")),
+      meanwhile: step("remove a Pi", 1),
+    },
+  ],
+  "a room that is deleted before a second partition": [
+    step("calibrate a sensor", "probe"),
+    step("calibrate a sensor", "probe"),
+    during("a Pi is cut off", 1, step("delete a room", "store")),
+    during("a Pi is cut off", 1, step("rename a room", "hall")),
   ],
   "heaters that stop serving their rooms": [
     during("a Pi is cut off", 2, step("change a plug's use", "heater", "light")),
