@@ -99,7 +99,10 @@ export const CASES: Readonly<Record<string, readonly Step[]>> = {
   "a room that is deleted before a second partition": [
     step("calibrate a sensor", "probe"),
     step("calibrate a sensor", "probe"),
-    during("a Pi is cut off", 1, step("delete a room", "store")),
+    {
+      ...during("a Pi is cut off", 1, step("delete a room", "store")),
+      meanwhile: step("change whether a sensor counts", "rack"),
+    },
     during("a Pi is cut off", 1, step("rename a room", "hall")),
   ],
   "heaters that stop serving their rooms": [
