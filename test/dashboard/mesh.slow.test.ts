@@ -225,6 +225,8 @@ test("the dashboard follows a real mesh through changes, a partition and the los
   await chooseAction(page, "Change name or room");
   await page.getByRole("combobox", { name: "Room" }).fill("Entrance Hall");
   await page.getByRole("button", { name: "Save" }).click();
+  await waitForText(page.getByRole("dialog").last(), /“Meeting room BME280” will move too/);
+  await page.getByRole("button", { name: "Move anyway" }).click();
   await page.getByRole("link", { name: "Entrance Hall" }).waitFor();
   const named = async () => {
     const known = (await (await fetch(`${third}/v1/nodes`)).json()) as NodeDocument[];

@@ -5,12 +5,16 @@
 // An unreachable Pi counts as "absent" once other Pis should take over its devices (a failover),
 // and as "silent" once its readings no longer count, after `SILENT_MS`.
 //
+// A Pi that is removed while it is cut off doesn't know that, and fails over like any other. A
+// removal therefore counts as a loss, although that Pi is no longer among the unreachable ones.
+//
 // A "freeze" is a period in which this process didn't run, which shows as a gap between two polls.
 // To the other Pis, it looks like a failure.
 
 import { type Millis, SECOND_MS } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
 import { absentNodes, SILENT_MS, silentNodes, unreachedNodes } from "../../nodes/contact.ts";
+import { removedPiTable } from "../../nodes/tables.ts";
 
 /**
  * A Pi that has reconnected can still affect a device for this long, until it has released the
@@ -63,6 +67,8 @@ export class MissingPis {
   private hasUndecidedPi = false;
   /** The number of absent Pis plus the number of silent Pis, and when that sum last grew. */
   private lostPis = { count: 0, grownMs: Number.NEGATIVE_INFINITY };
+  /** The number of removals, and the time by which the last removed Pi has completed a failover. */
+  private removals: { readonly count: number; readonly settledMs: Millis } | undefined;
 
   constructor(private readonly context: FeatureContext) {}
 
@@ -98,7 +104,8 @@ export class MissingPis {
 
     const unreached = unreachedNodes(replica, self, nowMs);
     const silent = silentNodes(replica, self, nowMs);
-    if (unreached.length > 0) this.lastUnreachableMs = nowMs;
+    this.noteRemovals(nowMs);
+    if (unreached.length > 0 || this.hasRecentRemoval) this.lastUnreachableMs = nowMs;
     this.hasUndecidedPi = unreached.some(({ id }) => !silent.includes(id));
 
     // The other side may switch the device twice: when it takes over from an "absent" Pi, and when
@@ -108,8 +115,19 @@ export class MissingPis {
     return this.snapshot(nowMs);
   }
 
+  private get hasRecentRemoval(): boolean {
+    return this.context.clock.monotonicMs() < (this.removals?.settledMs ?? -Infinity);
+  }
+
+  private noteRemovals(nowMs: Millis): void {
+    const count = removedPiTable.rows(this.context.replica).length;
+    this.removals ??= { count, settledMs: -Infinity };
+    if (count > this.removals.count)
+      this.removals = { count, settledMs: nowMs + SILENT_MS + FAILOVER_MS };
+  }
+
   private snapshot(nowMs: Millis): Competitors {
-    const { lastUnreachableMs, freezeEndedMs } = this;
+    const { lastUnreachableMs, freezeEndedMs, hasRecentRemoval } = this;
     const { count, grownMs } = this.lostPis;
     // A freeze separates this Pi from the others just as a partition does.
     const lastApartMs = Math.max(lastUnreachableMs, freezeEndedMs);
@@ -117,7 +135,8 @@ export class MissingPis {
     return {
       maySwitchSince: (sinceMs) => sinceMs < lastApartMs + RELEASE_MS,
       wasFrozenSince: (sinceMs) => sinceMs < freezeEndedMs,
-      mayFailOver: (readMs) => count > 0 && nowMs < Math.max(readMs, grownMs) + FAILOVER_MS,
+      mayFailOver: (readMs) =>
+        hasRecentRemoval || (count > 0 && nowMs < Math.max(readMs, grownMs) + FAILOVER_MS),
     };
   }
 }

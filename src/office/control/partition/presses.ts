@@ -10,7 +10,7 @@ import { oncePer } from "#base/once-per";
 import { type Millis, SECOND_MS } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
 import type { Entry } from "#mesh/protocol/replica/entry";
-import { rowsOf } from "../../devices/actuators/tables.ts";
+import { actuatorTable, rowsOf } from "../../devices/actuators/tables.ts";
 import type { ActuatorDevice } from "../../devices/devices.ts";
 import { pressIn, restoreMemory } from "../actuator-publisher.ts";
 import type { ActuatorControl } from "../machine/control.ts";
@@ -89,4 +89,18 @@ export function comparePresses(
     return value.switchedApart === request.state && (isLaterRowOfOtherPi || isOwn);
   });
   if (isExplained) control.handle({ type: "override-changed", request: undefined });
+}
+
+/**
+ * Republishes this Pi's command from a network partition under the ID of the device that the other
+ * side has since set up for the same hardware. That device could otherwise keep the command as a
+ * press, because it only reads rows with its own ID. Version 0 keeps the row from being resumed.
+ */
+export function explainToNewDevice(context: FeatureContext, oldId: string, newId: string): void {
+  const { replica, self } = context;
+  const row = actuatorTable.get(replica, self, oldId);
+  if (row?.switchedApart === undefined || actuatorTable.get(replica, self, newId)) return;
+
+  const withoutOverride = { ...row, request: undefined, heard: undefined };
+  actuatorTable.set(context, newId, { ...withoutOverride, version: 0, isOver: 1 });
 }

@@ -49,12 +49,12 @@ export class ReleaseRecorder {
   get isLookedAfter(): boolean {
     const { replica } = this.context;
     if (this.key === undefined) return false;
-    return this.isInUse || releaseTable.get(replica, this.key) !== undefined;
+    return this.user !== undefined || releaseTable.get(replica, this.key) !== undefined;
   }
 
-  /** Whether one of the office's devices still uses the hardware. */
-  private get isInUse(): boolean {
-    return findUser(this.context.replica, this.device, this.mac) !== undefined;
+  /** The device that uses the hardware now, if there is one. */
+  get user(): ActuatorDevice | undefined {
+    return findUser(this.context.replica, this.device, this.mac);
   }
 
   /** Stores whatever has changed. Call it after each check. */
@@ -88,7 +88,7 @@ export class ReleaseRecorder {
    */
   recordLastUse(control: ActuatorControl): void {
     const { context, key } = this;
-    if (key === undefined || this.isInUse || !isInContact(control)) return;
+    if (key === undefined || this.user !== undefined || !isInContact(control)) return;
     releaseTable.set(context, key, this.describe(control, undefined));
   }
 
