@@ -190,6 +190,10 @@ export function hostileEntries(
     history: [pick(TIERS), spans],
     "older-history": [`hour/1/${id}`, spans],
     "removed-history": [`${pick(TIERS)}/${id}`, spans],
+    "series-change": [
+      `${id}/0/a`,
+      { changes: [{ sensor: device, kind: "temperature", room: "lab", atMs: now, state: "gone" }] },
+    ],
     actuator: [
       device,
       { version: 1, tripped: "overload", tripVersion: 1, heard: { room: "lab", ...ages }, ...ages },

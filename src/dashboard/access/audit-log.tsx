@@ -10,7 +10,7 @@ import { joinReads, useRead } from "../connection/use-read.ts";
 import { settingsTexts } from "../forms/settings-texts.ts";
 import { valueText } from "../forms/value-text.ts";
 import { EmptyState } from "../parts/layout.tsx";
-import { ruleSentence } from "../rules/sentence.ts";
+import { pastRuleSentence } from "../rules/sentence.ts";
 import type { Column } from "../table/columns.ts";
 import { DataTable } from "../table/data-table.tsx";
 import { roomName } from "../texts/format.ts";
@@ -83,8 +83,6 @@ function useSentences<C extends AuthoredChange>(
 ) {
   const locale = useLocale();
   const texts = settingsTexts(locale);
-  const sensors =
-    devices.length > 0 ? new Map(devices.map(({ id, name }) => [id, name])) : undefined;
   const sentences = changeSentences(changes, {
     language: locale.settings.language,
     locale: locale.format.formats.locale,
@@ -93,9 +91,9 @@ function useSentences<C extends AuthoredChange>(
     pi: (id) => office.nodes.get(id)?.name,
     device: (id) => devices.find((device) => device.id === id)?.name,
     setting: (key) => texts.names.fullTitle(key),
-    settingValue: (key, value) =>
+    settingValue: (key, value, nameDevice) =>
       key.startsWith("rules.") && isMapping(value)
-        ? ruleSentence(value, office, locale, sensors)
+        ? pastRuleSentence(value, locale, nameDevice)
         : valueText(key, value, texts),
   });
 

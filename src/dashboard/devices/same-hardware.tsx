@@ -105,7 +105,8 @@ export async function addSuccessor(
   }
 
   // The successor has inherited the old device's role, which must not undo the user's other edits.
-  const { password: _, ...ownEdits } = edits;
+  // A device without a room of its own follows its Pi, which may be one of those edits.
+  const { password: _, ...ownEdits }: Values = { room: settings.room, ...edits };
   await editDevice(successor, (inherited) => ({ ...inherited, ...ownEdits }));
   location.hash = deviceHref(successor);
   return added;

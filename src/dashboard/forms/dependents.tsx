@@ -20,7 +20,7 @@ export function dependentsPath(
   plan: Readonly<Record<string, string | undefined>> = {},
 ): string {
   const given = Object.entries(plan).flatMap(([key, value]) =>
-    value === undefined ? [] : [[key, value]],
+    value === undefined ? [] : [[key === "successor" ? key : `to_${key}`, value]],
   );
   const query = String(new URLSearchParams(given));
   return query === "" ? `${resource}/dependents` : `${resource}/dependents?${query}`;

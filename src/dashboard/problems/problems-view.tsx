@@ -309,6 +309,7 @@ function hrefOf(problem: Problem): string {
   const settingsPage = settingsPageOf(problem);
   if (settingsPage !== undefined) return settingsHref(settingsPage);
   if (problem.type === "reference-broken") return deviceHref(userOfAlert(problem.figures).id);
+  if (problem.type === "plug-not-released") return "#/devices";
   if (problem.type === "changes-lost") return PROBLEMS_HREF;
   if (kind === "pi") return piHref(id);
   if (kind === "device") return deviceHref(id);

@@ -7,6 +7,7 @@ import { deviceOfSensor } from "#office/devices/shared/device-id";
 import { describeRule, type WrittenRule } from "#office/settings/shared/rule-sentence";
 import type { LiveOffice } from "../connection/office.ts";
 import { storedRoomName } from "../forms/stored-room.ts";
+import { roomName } from "../texts/format.ts";
 import type { Locale } from "../texts/locale.ts";
 
 /** The names of all devices by their IDs, or undefined if they haven't been loaded. */
@@ -27,6 +28,21 @@ export function ruleSentence(
       if (ACTUATOR_KINDS.some((kind) => kind === id)) return undefined;
       return office.actuators.get(id)?.name ?? deviceName(id, devices, t);
     },
+  });
+}
+
+/** Describes a rule as it once was. Nothing is marked as missing, because it was there at the time. */
+export function pastRuleSentence(
+  rule: WrittenRule,
+  { format, settings }: Locale,
+  nameDevice: (id: string) => string | undefined,
+): string {
+  return describeRule(rule, {
+    formats: format.formats,
+    degrees: settings.degrees,
+    room: roomName,
+    sensor: nameDevice,
+    actuator: nameDevice,
   });
 }
 

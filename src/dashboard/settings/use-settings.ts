@@ -8,8 +8,9 @@
 // out and sets `complete` to false.
 
 import { useState } from "preact/hooks";
-import { mappingOf, patchBetween, type Values, withValue } from "#base/settings/values";
+import { mappingOf, patchBetween, secretHint, type Values, withValue } from "#base/settings/values";
 import type { SettingsDocument } from "#office/settings/schemas";
+import { leavesOf } from "#office/settings/shared/leaves";
 import { isIntegrationSetting, pagesOf } from "#office/settings/shared/settings-pages";
 import { useShared } from "../browser/shared.ts";
 import type { LiveOffice } from "../connection/office.ts";
@@ -97,7 +98,8 @@ export function useSettings(texts: SettingsTexts, office: LiveOffice) {
       ...settingFields(loaded?.schema ?? {}, [edited, base], office, locale),
     });
 
-    const undo = result.ok && { undo: { base: result.document.values, values: replaced } };
+    const canUndo = result.ok && keepsSecrets(replaced, result.document.values);
+    const undo = canUndo && { undo: { base: result.document.values, values: replaced } };
     await showResult(result, { text: successText, ...undo });
     return result.ok;
   };
@@ -151,5 +153,13 @@ export function useSettings(texts: SettingsTexts, office: LiveOffice) {
 function pathsIn(patch: Values, before: Values): readonly string[] {
   return Object.entries(patch).flatMap(([section, part]) =>
     Object.keys(mappingOf(part ?? before[section])).map((key) => `${section}.${key}`),
+  );
+}
+
+/** The page only knows a secret's placeholder, so it can't bring back a secret that is gone. */
+function keepsSecrets(before: Values, after: Values): boolean {
+  const remaining = new Map(leavesOf(after));
+  return leavesOf(before).every(
+    ([key, value]) => secretHint(value) === undefined || remaining.get(key) === value,
   );
 }

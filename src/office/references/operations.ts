@@ -18,7 +18,7 @@ import { findOrAddRoom, planRoomDeletion } from "../rooms/room-lifecycle.ts";
 import { knownRoom } from "../rooms/room-of-request.ts";
 import { floorOrBuilding } from "../rooms/schemas.ts";
 import type { OfficeLayout } from "./layout.ts";
-import { dependentDocument, previewChanges } from "./preview.ts";
+import { previewChanges } from "./preview.ts";
 import { planReplacement } from "./replacement.ts";
 import { dependentSchema } from "./schemas.ts";
 
@@ -34,8 +34,8 @@ export const previewOperations: readonly Operation<OfficeLayout>[] = [
     needs: "admin",
     params: deviceParams,
     query: v.strictObject({
-      room: newRoom,
-      node: optionalField(textParameter("self"), "Ask about a move to this Pi instead."),
+      to_room: newRoom,
+      to_node: optionalField(textParameter("self"), "Ask about a move to this Pi instead."),
       successor: optionalField(
         textParameter("desk"),
         "Ask about a replacement by the device with this ID or name instead.",
@@ -48,14 +48,13 @@ export const previewOperations: readonly Operation<OfficeLayout>[] = [
       if (query.successor !== undefined) {
         const successor = findDevice(context.replica, query.successor);
         const { changes, redirected } = planReplacement(device, successor, layout);
-        const following = redirected.map((user) => dependentDocument(user, "follows"));
-        return [...following, ...previewChanges(changes, layout)];
+        return previewChanges(changes, layout, redirected);
       }
-      if ((query.room ?? query.node) === undefined)
+      if ((query.to_room ?? query.to_node) === undefined)
         return previewChanges([deviceTable.change(device.id)], layout);
 
-      const pi = query.node ? knownNode(query.node, context.use(nodesFeature)).id : device.pi;
-      const { room = device.room, changes } = findDestination(query.room, context);
+      const pi = query.to_node ? knownNode(query.to_node, context.use(nodesFeature)).id : device.pi;
+      const { room = device.room, changes } = findDestination(query.to_room, context);
       const move = deviceTable.change(device.id, { ...device.settings, pi, ...(room && { room }) });
       return previewChanges([...changes, move], layout);
     },
@@ -67,8 +66,11 @@ export const previewOperations: readonly Operation<OfficeLayout>[] = [
     needs: "admin",
     params: v.object({ room: roomParameter }),
     query: v.strictObject({
-      floor: optionalField(newPlace, "Ask about a move to this floor instead. Empty means none."),
-      building: optionalField(
+      to_floor: optionalField(
+        newPlace,
+        "Ask about a move to this floor instead. Empty means none.",
+      ),
+      to_building: optionalField(
         newPlace,
         "Ask about a move to this building instead. Empty means none.",
       ),
@@ -79,8 +81,12 @@ export const previewOperations: readonly Operation<OfficeLayout>[] = [
       const rooms = context.use(roomsFeature);
       const key = knownRoom(params.room, rooms);
       const room = rooms.known().find((known) => known.room === key) ?? { room: key };
-      const isMove = (query.floor ?? query.building) !== undefined;
-      return previewChanges([isMove ? roomChange(room, query) : planRoomDeletion(room)], layout);
+      const { to_floor: floor, to_building: building } = query;
+      const isMove = (floor ?? building) !== undefined;
+      return previewChanges(
+        [isMove ? roomChange(room, { floor, building }) : planRoomDeletion(room)],
+        layout,
+      );
     },
   }),
   operation({
@@ -90,7 +96,7 @@ export const previewOperations: readonly Operation<OfficeLayout>[] = [
     needs: "admin",
     params: nodeParams,
     query: v.strictObject({
-      room: newRoom,
+      to_room: newRoom,
       successor: optionalField(
         textParameter("self"),
         "Ask about a replacement by the Pi with this ID or name instead.",
@@ -111,7 +117,7 @@ export const previewOperations: readonly Operation<OfficeLayout>[] = [
         return previewChanges([piTable.change(successor, { room: oldRoom || undefined })], layout);
       }
 
-      const { room, changes } = findDestination(query.room, context);
+      const { room, changes } = findDestination(query.to_room, context);
       if (room !== undefined)
         return previewChanges([...changes, piTable.change(id, { room })], layout);
 

@@ -7,13 +7,17 @@ import { listUsers } from "./declared.ts";
 import type { Layout, OfficeLayout } from "./layout.ts";
 import { listEndedParts } from "./parts.ts";
 import { predictLayout } from "./prediction.ts";
-import { findBreak } from "./requirements.ts";
+import { type Break, findBreak } from "./requirements.ts";
 import type { DependentDocument } from "./schemas.ts";
 
-/** Lists what else the changes would affect. The things that they write themselves are left out. */
+/**
+ * Lists what else the changes would affect. The things that they write themselves are left out,
+ * apart from the `redirected` users, which have the needs that they will have afterwards.
+ */
 export function previewChanges(
   changes: readonly Change[],
   layout: OfficeLayout,
+  redirected: readonly User[] = [],
 ): DependentDocument[] {
   const { context, now } = layout;
   const after = predictLayout(now, changes, context);
@@ -22,6 +26,9 @@ export function previewChanges(
   const users = listUsers(context, "all").filter(({ row }) => !written.has(row));
   const parts = listEndedParts(changes, context).flatMap(({ shownAs }) => shownAs ?? []);
   const effects = [
+    ...redirected.map(
+      (user) => describeBreak(user, findBreak(user, after)) ?? dependentDocument(user, "follows"),
+    ),
     ...parts.map((part) => dependentDocument(part, "removed")),
     ...users.flatMap((user) => findEffect(user, now, after) ?? []),
   ];
@@ -38,7 +45,10 @@ function findEffect(user: User, now: Layout, after: Layout): DependentDocument |
     if (room !== now.deviceById.get(user.id)?.room) return dependentDocument(user, "moves");
   }
 
-  const found = findNewBreak(user, now, after);
+  return describeBreak(user, findNewBreak(user, now, after));
+}
+
+function describeBreak(user: User, found: Break | undefined): DependentDocument | undefined {
   return found && { ...dependentDocument(user, "stops"), reason: found.reason };
 }
 
@@ -49,7 +59,7 @@ function findNewBreak(user: User, now: Layout, after: Layout) {
   return isAlreadyStopped ? undefined : findBreak({ ...user, needs }, after);
 }
 
-export function dependentDocument(
+function dependentDocument(
   { type, id, name, switches }: Dependent,
   effect: DependentDocument["effect"],
 ): DependentDocument {

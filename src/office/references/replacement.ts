@@ -4,7 +4,7 @@
 import type { Change } from "#base/change";
 import { refusal } from "#base/problems/refusals";
 import { Refused } from "#feature/operation";
-import type { User } from "#feature/reference";
+import type { Requirement, User } from "#feature/reference";
 import { parseDevice, roleSettingsOf } from "#firmware-bridge/catalogue";
 import type { Device } from "../devices/devices.ts";
 import { deviceOfSensor } from "../devices/shared/device-id.ts";
@@ -16,7 +16,7 @@ import { namesDevice } from "./requirements.ts";
 
 interface Replacement {
   readonly changes: readonly Change[];
-  /** The users that the changes point at the successor. */
+  /** The users that the changes point at the successor, with the needs that they then have. */
   readonly redirected: readonly User[];
 }
 
@@ -32,14 +32,29 @@ export function planReplacement(old: Device, successor: Device, layout: OfficeLa
   }
 
   const translate = (key: string) => translateSensorKey(key, old, successor, now);
-  const redirected = listUsers(context, "all").filter((user) => namesDevice(user, old.id));
+  const users = listUsers(context, "all").filter((user) => namesDevice(user, old.id));
   const changes = [
     deviceTable.change(successor.id, settings),
-    ...redirected.flatMap((user) => user.redirect?.(translate) ?? []),
+    ...users.flatMap((user) => user.redirect?.(translate) ?? []),
     // The removal comes last, so that the request can be repeated after a crash.
     deviceTable.change(old.id),
   ];
+  const follow = (key: string | undefined) =>
+    key !== undefined && deviceOfSensor(key) === old.id ? translate(key) : key;
+  const redirected = users.map((user) => ({
+    ...user,
+    needs: user.needs.map((need) => redirectNeed(need, follow)),
+  }));
   return { changes, redirected };
+}
+
+function redirectNeed(
+  need: Requirement,
+  follow: (key: string | undefined) => string | undefined,
+): Requirement {
+  if (need.type === "switch") return { ...need, device: follow(need.device) };
+  if (need.type !== "reading") return need;
+  return { ...need, sensor: follow(need.sensor), near: follow(need.near) };
 }
 
 function inheritRole(old: Device, successor: Device, now: Layout): StoredDeviceSettings {

@@ -21,11 +21,13 @@ export const SETTINGS_REFERENCES: readonly Reference[] = [
 /** Each field of a destination has its own row, so each destination is listed twice. */
 function listDestinations(replica: Replica): User[] {
   const { settings, notificationNames } = currentSettings(replica);
-  return settings.notifications.flatMap(({ rooms, kinds }, index) => {
+  return settings.notifications.flatMap(({ to, rooms, kinds }, index) => {
     const id = notificationNames[index] ?? "";
+    // The dashboard doesn't show a generated ID, such as `webhook-x7k2`.
+    const name = id.startsWith(`${to}-`) ? to : id;
     const userAt = (field: string, needs: readonly Requirement[]): User => {
       const row = settingsTable.entryKey(`notifications.${id}.${field}`);
-      return { type: "destination", id, name: id, row, needs };
+      return { type: "destination", id, name, row, needs };
     };
 
     const roomNeeds = rooms.map((room) => ({ type: "room", room }) as const);

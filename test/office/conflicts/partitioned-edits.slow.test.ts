@@ -110,12 +110,12 @@ test("a rule that was written during a plug's deletion doesn't switch its succes
   await office.run(10 * SECOND_MS);
   const rule = { kind: "temperature", below: 30, switch: "heater" };
   await race(["PUT /v1/rules/cold", rule], ["DELETE /v1/devices/heater"]);
-  await assert.rejects(lab.call("PUT /v1/rules/other", rule), /that device was deleted/);
+  await lab.call("PUT /v1/rules/other", rule);
 
   await lab.call("PUT /v1/devices/heater", { ...PLUG, kind: "switch" });
   await office.run(6 * MINUTE_MS);
   assert.equal(plug.isOn, false);
-  assert.equal(await read("rules", "cold"), undefined);
+  assert.deepEqual(await read("rules", "cold"), rule);
 });
 
 test("a rule or override that arrives after a plug's ID was reused doesn't switch the new plug", async (context) => {
@@ -133,7 +133,7 @@ test("a rule or override that arrives after a plug's ID was reused doesn't switc
   heal();
   await office.run(2 * MINUTE_MS);
   assert.deepEqual(plug.changes, []);
-  assert.ok((await alerts()).includes("settings-refused"));
+  assert.ok((await alerts()).includes("reference-broken"));
 
   await hall.call("PUT /v1/rules/cold", rule);
   await office.run(20 * SECOND_MS);

@@ -24,14 +24,14 @@ const EDITS: Record<
   "a room's last thermometer is moved": [
     "PATCH /v1/devices/gauge",
     { room: "foyer" },
-    "devices/gauge/dependents?room=foyer",
+    "devices/gauge/dependents?to_room=foyer",
     ["rule airing stops", "rule hot stops", "thermostat pantry stops"],
     ["rule/airing: no-reading", "rule/hot: no-reading"],
   ],
   "a fan is moved to a room without a thermometer": [
     "PATCH /v1/devices/blower",
     { room: "Cellar" },
-    "devices/blower/dependents?room=Cellar",
+    "devices/blower/dependents?to_room=Cellar",
     ["rule airing stops"],
     ["rule/airing: no-reading"],
   ],
@@ -59,14 +59,14 @@ const EDITS: Record<
   "a floor is renamed": [
     "PATCH /v1/rooms/garret",
     { floor: "3" },
-    "rooms/garret/dependents?floor=3",
+    "rooms/garret/dependents?to_floor=3",
     ["token Panel stops"],
     ["token/Panel: no-floor"],
   ],
   "a Pi is moved": [
     "PATCH /v1/nodes/pantry-pi",
     { room: "foyer" },
-    "nodes/pantry-pi/dependents?room=foyer",
+    "nodes/pantry-pi/dependents?to_room=foyer",
     [
       ...["blower", "furnace", "gauge", "lantern"].map((id) => `device ${id} moves`),
       "rule hot stops",
@@ -117,7 +117,7 @@ test("an alert names the user, the removed device and what to do", async (contex
   assert.equal(
     alerts.find(({ type }) => type === "reference-broken")?.text,
     "The rule “The fridge is too warm” can't work as it was set up. It needs the device “Icebox”, " +
-      "which was removed or never added. Change or delete the rule under Settings > Rules.",
+      "which was removed or never added. Change or remove the rule under Settings > Rules.",
   );
 });
 
@@ -170,6 +170,22 @@ test("a successor takes over a boiler's rooms and a fan's rule, and thermostats 
   assert.equal((await call<{ mode: string }>("GET /v1/thermostats/pantry")).mode, "heat");
   await office.run(10 * SECOND_MS);
   assert.deepEqual([back.device("two").state === "on", await listBroken()], [true, []]);
+});
+
+test("the preview of a replacement says if the successor doesn't read what a rule checks", async (context) => {
+  const { call, send, preview } = await furnishedOffice(context);
+  await call("PUT /v1/devices/spare", { platform: "push", name: "Spare" });
+  await send("spare", 40, "humidity");
+  assert.equal((await preview("devices/icebox/dependents?successor=spare"))[0], "rule warm stops");
+});
+
+test("an export with a rule for a removed device can be imported again", async (context) => {
+  const { call, listBroken } = await furnishedOffice(context);
+  await call("DELETE /v1/devices/blower");
+  const exported = await call<object>("GET /v1/office-file");
+  await call("DELETE /v1/rules/airing");
+  await call("PUT /v1/office-file", exported);
+  assert.deepEqual(await listBroken(), ["rule/airing: no-device"]);
 });
 
 test("a successor that can't do the job is refused, and nothing changes", async (context) => {

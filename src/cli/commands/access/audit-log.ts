@@ -46,7 +46,6 @@ async function describeEvents(cli: Cli, events: readonly AuditEventDocument[]) {
   const formats = terminalFormats("LC_NUMERIC");
   const names = new SettingNames(formats, degrees);
   const device = (wanted: string) => devices.find(({ id }) => id === wanted)?.name;
-  const ruleReader = { formats, degrees, room, sensor: device, actuator: device };
 
   return changeSentences(events, {
     language: "en",
@@ -56,7 +55,8 @@ async function describeEvents(cli: Cli, events: readonly AuditEventDocument[]) {
     pi: (id) => pis.find((pi) => pi.id === id)?.name,
     device,
     setting: (key) => names.fullTitle(key),
-    settingValue(key, value) {
+    settingValue(key, value, nameDevice) {
+      const ruleReader = { formats, degrees, room, sensor: nameDevice, actuator: nameDevice };
       if (key.startsWith("rules.") && isMapping(value)) return describeRule(value, ruleReader);
 
       const kind = kindOfSetting(key);

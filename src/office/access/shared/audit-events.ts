@@ -383,7 +383,7 @@ function setting(
   const describe = (value: unknown) => {
     if (value === undefined || value === null) return undefined;
 
-    const text = reader.settingValue(path, value);
+    const text = reader.settingValue(path, value, (id) => reader.device(id));
     if (!path.startsWith("rules.")) return `“${text}”`;
 
     // A rule is a sentence of its own. Add a full stop unless it already ends with punctuation,

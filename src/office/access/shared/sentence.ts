@@ -26,7 +26,7 @@ export function changeSentences(
   const formerName = (key: string) =>
     changes
       .filter((change) => `${change.key}/`.startsWith(`${key}/`))
-      .map(({ value }) => Object(value).name)
+      .map(({ value, before }) => Object(value ?? before).name)
       .find((name): name is string => typeof name === "string");
   const withFormerNames: ChangeReader = {
     ...reader,

@@ -21,7 +21,8 @@ export interface ChangeReader {
   /** Returns the label of a setting, given a key such as `presence.away_after`. */
   setting(key: string): string;
   /** Formats the value of a setting, or a whole rule. */
-  settingValue(key: string, value: unknown): string;
+  /** `nameDevice` also knows the names of the removed devices that the log mentions. */
+  settingValue(key: string, value: unknown, nameDevice: (id: string) => string | undefined): string;
 }
 
 /** The texts for a phrase's placeholders, such as `{ room: "Lab", to: "23 °C" }`. */

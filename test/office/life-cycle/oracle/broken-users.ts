@@ -80,7 +80,7 @@ export function previewOf(request: string, body: object = {}): string | undefine
   if (method === "DELETE") return `GET ${path}/dependents`;
 
   const isMove = method === "PATCH" && ["room", "floor"].includes(Object.keys(body).join());
-  return isMove ? `GET ${path}/dependents?${new URLSearchParams({ ...body })}` : undefined;
+  return isMove ? `GET ${path}/dependents?to_${new URLSearchParams({ ...body })}` : undefined;
 }
 
 /** Checks that a preview says "stops" about exactly the users that the request has broken. */
