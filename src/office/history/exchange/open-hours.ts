@@ -42,6 +42,8 @@ export class OpenHours {
   private readonly restartBudget = new TokenBucket(RESTARTS_PER_SECOND, RESTARTS_BURST);
   /** The origins whose missed readings a chart or a report has asked for. */
   private readonly awaited = new Set<NodeId>();
+  /** The origins that were online but didn't answer, and that will be asked once more. */
+  private readonly toAskAgain = new Set<NodeId>();
   private isFillingUrgent = false;
   private startedMs: Millis = 0;
 
@@ -74,7 +76,8 @@ export class OpenHours {
 
   /**
    * Fills the gaps that can't wait for another node to close the hour: those in this node's own
-   * readings, in the readings of nodes that are gone, and those from a restart.
+   * readings, in the readings of nodes that are gone, and those from a restart. It also repeats the
+   * requests that an origin didn't answer.
    */
   async fillUrgent(): Promise<void> {
     const { self, clock } = this.context;
@@ -89,7 +92,8 @@ export class OpenHours {
       for (const origin of this.missed.take()) this.suspect(origin);
       await this.fill(self);
       for (const origin of [...this.withGaps].filter((other) => this.canFill(other))) {
-        if (this.isGone(origin) || isDueAfterRestart(origin)) await this.fill(origin);
+        const isDue = this.toAskAgain.has(origin) || this.isGone(origin);
+        if (isDue || isDueAfterRestart(origin)) await this.fill(origin);
       }
     } finally {
       this.isFillingUrgent = false;
@@ -114,7 +118,7 @@ export class OpenHours {
     const fillWanted = async () => {
       for (const origin of wanted) {
         await this.fill(origin);
-        this.awaited.delete(origin);
+        if (!this.toAskAgain.has(origin)) this.awaited.delete(origin);
       }
     };
     await atMost(timers, WAIT_MS_MAX, fillWanted());
@@ -122,11 +126,12 @@ export class OpenHours {
 
   /** Whether `fillBefore` is still fetching readings from before this time. */
   isAwaited(toMs: Millis): boolean {
-    return [...this.awaited].some(
-      (origin) =>
-        (this.canFill(origin) || this.fetchesInProgress.has(origin)) &&
-        this.isOpenBefore(origin, toMs),
-    );
+    const hasNeighbours = this.context.overlay.membership.views.active.size > 0;
+    const isComing = (origin: NodeId) =>
+      this.canFill(origin) ||
+      this.fetchesInProgress.has(origin) ||
+      (hasNeighbours && this.toAskAgain.has(origin));
+    return [...this.awaited].some((origin) => isComing(origin) && this.isOpenBefore(origin, toMs));
   }
 
   private isOpenBefore(origin: NodeId, toMs: Millis): boolean {
@@ -155,6 +160,7 @@ export class OpenHours {
     this.filledIn.set(origin, this.missed.incarnationOf(origin));
     const fetching = this.askPeers(origin).finally(() => {
       this.fetchesInProgress.delete(origin);
+      if (!this.toAskAgain.has(origin)) this.awaited.delete(origin);
       this.pausedUntilMs.set(origin, clock.monotonicMs() + PAUSE_MS);
     });
     this.fetchesInProgress.set(origin, fetching);
@@ -177,8 +183,16 @@ export class OpenHours {
     const { self, replica, clock, overlay } = this.context;
     const startMs = this.firstGapMs(origin);
     const node = nodeViews(replica, self, clock.monotonicMs()).find(({ id }) => id === origin);
+    const isSecondAttempt = this.toAskAgain.delete(origin);
     if (origin !== self && node?.state === "online") {
       if (await this.ask({ id: origin, addresses: node.addresses }, origin, startMs)) return;
+
+      // Just after a partition, a request can get lost, and the neighbours have the same gaps. We
+      // only try twice, because some networks never allow a direct connection to the origin.
+      if (!isSecondAttempt) {
+        this.toAskAgain.add(origin);
+        this.suspect(origin);
+      }
     }
 
     let isAnswered = false;

@@ -1,6 +1,7 @@
 // No edit changes the charts or the report of the time before it.
 
-import { type Millis, SECOND_MS } from "#base/time/time";
+import assert from "node:assert/strict";
+import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { OfficeHistoryDocument } from "#office/history/schemas";
 import type { ReportFigures } from "#office/report/schemas";
 import type { MemoryPi } from "../../../support/memory-office.ts";
@@ -10,6 +11,7 @@ import { type Facts, factsOf, listDifferences } from "./differences.ts";
 
 const KINDS = ["temperature", "humidity", "voltage", "leak"];
 const STEP_MS = 10 * SECOND_MS;
+const INCOMPLETE_MS_MAX = 2 * MINUTE_MS;
 
 /** The charts of all rooms up to a point in time. Each has the mean of every step, by its start. */
 export interface Charts {
@@ -17,13 +19,30 @@ export interface Charts {
   readonly means: ReadonlyMap<string, ReadonlyMap<Millis, number>>;
 }
 
+/**
+ * Exception: a chart that says that it is incomplete may still gain readings, for example those of
+ * a Pi that was cut off. It has to become complete soon, and is only compared then.
+ */
 export async function readCharts(office: EditedOffice, fromMs = START_MS): Promise<Charts> {
+  const deadlineMs = office.nowMs() + INCOMPLETE_MS_MAX;
+  while (office.nowMs() < deadlineMs) {
+    const charts = await readIfComplete(office, fromMs);
+    if (charts !== undefined) return charts;
+    await office.live(STEP_MS);
+  }
+  return assert.fail("past: the charts stay incomplete");
+}
+
+async function readIfComplete(office: EditedOffice, fromMs: Millis): Promise<Charts | undefined> {
   const untilMs = office.nowMs();
   const [from, to] = [fromMs, untilMs].map((ms) => new Date(ms - (ms % STEP_MS)).toISOString());
   const means = new Map<string, Map<Millis, number>>();
   for (const kind of KINDS) {
     const request = `GET /v1/history/rooms?kind=${kind}&from=${from}&to=${to}&step=10s`;
-    for (const { room, points } of (await office.call<OfficeHistoryDocument>(request)).rooms)
+    const { complete, rooms } = await office.call<OfficeHistoryDocument>(request);
+    if (!complete) return undefined;
+
+    for (const { room, points } of rooms)
       means.set(`${room} ${kind}`, new Map(points.map(([at, mean]) => [Date.parse(at), mean])));
   }
   return { untilMs, means };
