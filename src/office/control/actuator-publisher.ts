@@ -17,7 +17,6 @@ import { diagnose } from "#base/problems/diagnoses";
 import type { Fault } from "#base/problems/fault";
 import { deviceFault } from "#base/problems/fault-error";
 import type { Switched } from "#base/readings/actuator";
-import type { Kind } from "#base/readings/kind";
 import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
 import { failSafeOf } from "#firmware-bridge/actuators/catalogue";
@@ -30,13 +29,11 @@ import {
   rowsOf,
 } from "../devices/actuators/tables.ts";
 import { type ActuatorDevice, isInNetwork } from "../devices/devices.ts";
-import { devicesFeature } from "../devices/feature.ts";
-import { writeReadings } from "../devices/stored-readings.ts";
 import { unreachedNodes } from "../nodes/contact.ts";
-import { jobsOf } from "../rooms/targets/equipment.ts";
 import { isEndUnconfirmed } from "../thermostats/actuator-state.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
 import type { NextChange } from "../thermostats/shared/next-change.ts";
+import { ActuatorSamples } from "./actuator-samples.ts";
 import type { LimitMemory } from "./effect-watch.ts";
 import type { ActuatorPolicy } from "./inputs.ts";
 import type { ActuatorControl } from "./machine/control.ts";
@@ -48,8 +45,6 @@ import { switchEventTable } from "./tables.ts";
 
 /** How often an unchanged state is written again, to refresh the values in its reason. */
 export const REFRESH_MS = 5 * MINUTE_MS;
-/** A change in power is only written if it exceeds both the relative and the absolute minimum. */
-const POWER_CHANGE_MIN = { share: 0.1, watts: 5 };
 /**
  * The change counter wraps at this value, which no real actuator reaches. This keeps an invalid
  * number in a row from making the next write fail.
@@ -135,11 +130,7 @@ export class ActuatorPublisher {
   private trip: Pick<ActuatorRecord, "tripped" | "tripVersion"> = {};
   /** The fingerprint of the last row that was written, and the time of that write. */
   private written = { fingerprint: "", atMs: 0 };
-  /** The last sample that was written for the history. `aim` is the target, as text. */
-  private sampled: { state?: Switched; aim?: string; powerW: number; atMs: Millis } = {
-    powerW: 0,
-    atMs: 0,
-  };
+  private readonly samples: ActuatorSamples;
 
   /**
    * @param switchEventsMax - Returns how many switch events to keep for this actuator.
@@ -152,6 +143,7 @@ export class ActuatorPublisher {
     private readonly switchEventsMax: () => number,
     former: ActuatorRow | undefined,
   ) {
+    this.samples = new ActuatorSamples(context, device, REFRESH_MS);
     if (former === undefined) return;
 
     this.trip = former.value;
@@ -186,7 +178,7 @@ export class ActuatorPublisher {
     this.shareTrip(control);
 
     const nowMs = this.context.clock.monotonicMs();
-    this.writeSamples(control, checked, nowMs);
+    this.samples.write(control, checked.decision);
     this.pinPlug(control);
 
     const draft: Draft = {
@@ -365,53 +357,6 @@ export class ActuatorPublisher {
       this.trip = last;
       if (last.tripped === undefined) control.handle({ type: "trip-reset" });
       else control.handle({ type: "trip-learned", protection: last.tripped });
-    }
-  }
-
-  /** Writes the confirmed state, the power and the thermostat's setpoint, for the history. */
-  private writeSamples(control: ActuatorControl, { room, decision }: Checked, nowMs: Millis): void {
-    const { status } = control;
-    if (status === undefined) return;
-
-    const { state, powerW = 0 } = status;
-    const last = this.sampled;
-    const changeMin = Math.max(POWER_CHANGE_MIN.watts, POWER_CHANGE_MIN.share * last.powerW);
-    const isSame = state === last.state && Math.abs(powerW - last.powerW) <= changeMin;
-    // Only a thermostat's reason has an `aim` and a target. Comparing that target lets us record a
-    // new one immediately, without computing the thermostat at every check.
-    const aim = `${"aim" in decision.reason && decision.reason.target}`;
-    if (isSame && aim === last.aim && nowMs - last.atMs < REFRESH_MS) return;
-
-    this.sampled = { state, aim, powerW, atMs: nowMs };
-    const { id: sensor } = this.device;
-    const simulated = this.context.use(devicesFeature).isSimulated(this.device) ? 1 : undefined;
-    const readingOf = (kind: Kind, value: number) => {
-      const key = `${sensor}/${kind}`;
-      return { sensor, kind, key, value, room, simulated, ageMs: 0, everyMs: REFRESH_MS };
-    };
-    const power = status.powerW === undefined ? [] : [readingOf("power", powerW)];
-    const energy = status.energyKwh === undefined ? [] : [readingOf("energy", status.energyKwh)];
-    const relay = readingOf("relay", state === "on" ? 1 : 0);
-
-    // The job (heating or cooling) is recorded with each state, so that reports don't need the list
-    // of devices. An air conditioner records 0 for the job that it isn't doing.
-    const unit = control instanceof OwnValve ? control.unit : undefined;
-    const jobs = jobsOf(this.context.replica, this.device).map(({ room, kind }) => {
-      const isCurrentJob = (unit?.job ?? kind) === kind;
-      return { ...readingOf(kind, isCurrentJob ? relay.value : 0), room };
-    });
-
-    const setpointIn = (served: string) => {
-      const degC = this.context.use(thermostatsFeature).of(served)?.setpoint ?? null;
-      return degC === null ? [] : [{ ...readingOf("setpoint", degC), room: served }];
-    };
-    const ownRoomReadings = jobs.filter((job) => job.room === room);
-    if (ownRoomReadings.length > 0) ownRoomReadings.push(...setpointIn(room));
-    writeReadings(this.context, sensor, [relay, ...power, ...energy, ...ownRoomReadings]);
-
-    // A sample holds one value of each kind, so every additional room needs its own sample.
-    for (const [index, job] of jobs.filter((other) => other.room !== room).entries()) {
-      writeReadings(this.context, `${sensor}.${index}`, [job, ...setpointIn(job.room)]);
     }
   }
 }

@@ -163,6 +163,8 @@ export class ReadingPublisher implements Service {
       const hasMoved = formerRoom !== undefined && formerRoom !== room;
       // Readings for a room that a script named have the key `ID.ROOM`, and stay in that room.
       if (!hasMoved || sensor === `${id}.${formerRoom}`) continue;
+      // The samples for the other rooms that an actuator serves stay in those rooms too.
+      if (allDevices.get(id)?.role === "actuator" && sensor !== id) continue;
 
       this.writeBatch();
       const moved = lastReadings(context, sensor)

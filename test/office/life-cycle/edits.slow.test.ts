@@ -17,6 +17,7 @@ const NAMES = [
   "a plug that is removed on one side of a partition, and rewired on the other",
   "the deleted room of a destination, a token and a boiler",
   "a token's floor that is renamed",
+  "heaters that stop serving their rooms",
 ];
 
 for (const name of NAMES)

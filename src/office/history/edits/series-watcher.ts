@@ -4,13 +4,14 @@
 // The Pi that writes a reading takes these notes, and not the Pi on which someone made the edit. A
 // Pi that is cut off keeps measuring with the old settings until it hears of the edit, and the notes
 // must be on the same clock as the readings. The cause doesn't matter: a sensor or its Pi may have
-// been moved, removed, or set to read something else.
+// been moved, removed, or set to read something else, and a heater may no longer serve the room.
 //
 // An ordinary sensor that nobody edits needs no notes.
 
 import { limitFault } from "#base/problems/fault";
 import { isListed } from "#base/readings/custom-kind";
 import { isHistoryKind } from "#base/readings/kind";
+import { freshMs } from "#base/readings/validity";
 import { HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
 import type { Entry } from "#mesh/protocol/replica/entry";
@@ -35,7 +36,9 @@ import {
   writtenAt,
 } from "../../devices/stored-readings.ts";
 import { nodesFeature } from "../../nodes/feature.ts";
+import { isFormerJob } from "../../rooms/targets/job-series.ts";
 import { officeMeasurements } from "../../settings/tables.ts";
+import { HOLD_MS_MAX } from "../readings.ts";
 import type { SeriesName } from "../storage/segment.ts";
 import type { SeriesChange } from "../tables.ts";
 import { type ChangeLog, keyOfSeries, listChanges } from "./change-log.ts";
@@ -50,8 +53,17 @@ interface Sighting {
   readonly state: SeriesChange["state"];
 }
 
+/** Whether charts may still repeat a series' last reading, which can be newer than the last check. */
+function isStillShown({ reading, measuredMs, state }: Sighting, nowMs: Millis): boolean {
+  const validMs = freshMs(Math.min(reading.everyMs, HOLD_MS_MAX));
+  return state !== "gone" && nowMs < measuredMs + RECHECK_MS + validMs;
+}
+
 export class SeriesWatcher {
-  /** This Pi's series at the last check, by `keyOfSeries`. */
+  /**
+   * This Pi's series at the last check, by `keyOfSeries`. That includes those that it has handed
+   * over, because its last reading can stay the newest, and only its own notes can end that reading.
+   */
   private seen: ReadonlyMap<string, Sighting> = new Map();
   /** A description of the series in each of this Pi's entries, by the entry's key. */
   private readonly contents = new Map<string, string>();
@@ -90,13 +102,22 @@ export class SeriesWatcher {
     if (isFirst) this.noteMisplaced();
 
     const before = this.seen;
-    this.seen = this.findSeries();
+    const present = this.findSeries();
+    const channels = new Set([...present.values()].map(({ reading }) => reading.key));
+    const deleted = [...before]
+      .filter(([key]) => !present.has(key))
+      .map(([key, sighting]) => {
+        const state =
+          sighting.state === "gone" ? "gone" : this.judgeDeleted(sighting.reading, channels);
+        return [key, { ...sighting, state }] as const;
+      });
 
     const nowMs = this.findNoteTime();
-    const sightings = [...this.seen.values(), ...this.listEnded(before)];
+    const handedOver = deleted.filter(([, sighting]) => isStillShown(sighting, nowMs));
+    this.seen = new Map([...present, ...handedOver]);
     this.append(
-      sightings.flatMap((sighting) =>
-        this.compare(sighting, before.get(keyOfSeries(sighting.reading)), nowMs),
+      [...present, ...deleted].flatMap(([key, sighting]) =>
+        this.compare(sighting, before.get(key), nowMs),
       ),
     );
   }
@@ -153,6 +174,7 @@ export class SeriesWatcher {
       mayReport(replica, self, sensor) &&
       matchesSettings(replica, reading) &&
       this.isInItsRoom(reading, device) &&
+      !isFormerJob(replica, reading) &&
       isListed(kind, officeMeasurements(replica));
     if (!isShown) return "gone";
 
@@ -164,28 +186,22 @@ export class SeriesWatcher {
    * has been moved, because one edit can both move a fridge's probe and let it count.
    */
   private isInItsRoom({ sensor, room }: StoredReading, device: Device | undefined): boolean {
-    // An actuator can serve several rooms, and a script can name the room of each reading.
-    if (device?.role !== "sensor" || sensor === `${device.id}.${room}`) return true;
+    // A script can name the room of each reading.
+    if (device === undefined || sensor === `${device.id}.${room}`) return true;
+    // An actuator can serve several rooms. `isFormerJob` checks those.
+    if (device.role === "actuator" && sensor !== device.id) return true;
     return this.context.use(devicesFeature).roomOf(device.id) === room;
   }
 
-  /** Returns the series whose readings this Pi has deleted, unless another Pi has taken them over. */
-  private listEnded(before: ReadonlyMap<string, Sighting>): Sighting[] {
-    const devices = officeDevices(this.context.replica);
-    const channels = new Set([...this.seen.values()].map(({ reading }) => reading.key));
-
-    return [...before].flatMap(([key, sighting]) => {
-      if (this.seen.has(key)) return [];
-
-      const { reading } = sighting;
-      const device = devices.get(deviceOfSensor(reading.sensor));
-      // A room's bookings have no device, and any Pi can fetch them.
-      const isShared = device
-        ? isInNetwork(device) || isPushed(device)
-        : isHistoryKind(reading.kind);
-      const isHandover = isShared && !channels.has(reading.key) && this.judge(reading) !== "gone";
-      return isHandover ? [] : { ...sighting, state: "gone" };
-    });
+  /** Judges a series whose readings this Pi has deleted. It has ended, unless another Pi has it. */
+  private judgeDeleted(
+    reading: StoredReading,
+    channels: ReadonlySet<string>,
+  ): SeriesChange["state"] {
+    const device = officeDevices(this.context.replica).get(deviceOfSensor(reading.sensor));
+    // A room's bookings have no device, and any Pi can fetch them.
+    const isShared = device ? isInNetwork(device) || isPushed(device) : isHistoryKind(reading.kind);
+    return isShared && !channels.has(reading.key) ? this.judge(reading) : "gone";
   }
 
   /** Returns the changes that the log lacks. `previous` is the series at the last check. */
