@@ -118,7 +118,7 @@ test("an administrator who removes the page's own Pi continues on another Pi", {
   await chooseAction(page, "Remove or replace");
   await page.getByRole("dialog").getByRole("button", { name: "Remove lab" }).click();
 
-  await movedTo(page, `${hall.api}/#/pis/lab`);
+  await movedTo(page, `${hall.api}/#/pis`);
   const notice = page.getByRole("status").filter({ hasText: "This page has moved" });
   await notice.waitFor();
   await inspect(page, "moved-page");

@@ -320,5 +320,27 @@ test("the dashboard says what a change affects, and helps to repair it", {
     });
   });
 
+  await context.test(
+    "a removed device keeps its chart, and its name in the audit log",
+    async () => {
+      await addDevice("icebox", { name: "Old icebox" });
+      await addRule("icebox", { ...TOO_WARM, sensor: "icebox", say: "Close it." });
+      await pi.office.wait(pi.call("POST /v1/readings", { sensor: "icebox", temperature: 4 }));
+      await pi.office.run(MINUTE_MS);
+      await pi.call("DELETE /v1/devices/icebox");
+
+      await open("devices/icebox?chart=temperature");
+      await page.getByRole("heading", { name: "Removed device" }).waitFor();
+      await until("the chart is drawn", async () => {
+        await pi.office.run(100);
+        return (await page.locator("canvas").count()) > 0;
+      });
+      await inspect(page, "removed-device");
+
+      await open("settings/access");
+      await page.getByText(/added a rule: When the temperature at “Old icebox” is/).waitFor();
+    },
+  );
+
   assert.deepEqual(office.problems, []);
 });

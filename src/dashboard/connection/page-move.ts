@@ -20,7 +20,9 @@ export const arrival = new Shared<Pick<PageMove, "wasSignedIn"> | undefined>(und
 
 /** Replaces this page with the same view at another origin of the office. */
 export function movePageTo(origin: string): void {
-  const move: PageMove = { wasSignedIn: isSignedIn(), choices: loadChoices(), view: location.hash };
+  // A Pi is removed on its own page, which then no longer exists.
+  const view = location.hash.startsWith("#/pis/") ? "#/pis" : location.hash;
+  const move: PageMove = { wasSignedIn: isSignedIn(), choices: loadChoices(), view };
   const url = new URL(origin);
   url.pathname = location.pathname;
   url.search = location.search;

@@ -11,7 +11,7 @@ import { may, useUser } from "../connection/user.ts";
 import { RoomActuators } from "../control/actuators.tsx";
 import { Allowed } from "../forms/allowed.tsx";
 import { type ChartSubject, History } from "../history/history-view.tsx";
-import { EmptyState, Loading, PageTitle } from "../parts/layout.tsx";
+import { Loading, PageTitle } from "../parts/layout.tsx";
 import { findSensor } from "../problems/chart-link.ts";
 import { ProblemNotes } from "../problems/notes.tsx";
 import { useProblems } from "../problems/reader-problems.ts";
@@ -25,6 +25,7 @@ import { DeviceMenu } from "./device-menu.tsx";
 import { channelTitle, DeviceActions } from "./device-settings.tsx";
 import { Exclusions } from "./exclusions.tsx";
 import { ForgottenKinds } from "./forgotten-kinds.tsx";
+import { FormerDevice } from "./former-device.tsx";
 import { HeatingWarning } from "./heating-warning.tsx";
 import { RefusedValues } from "./refused-values.tsx";
 import { SubjectPage } from "./subject-page.tsx";
@@ -47,11 +48,7 @@ export function DevicePage({ office, id }: { office: LiveOffice; id: string }) {
     // A provisional list was loaded for the previous page, so it may lack a newly added device.
     if (devices === undefined || read.isProvisional) return <Loading />;
 
-    return (
-      <EmptyState icon="devices" title={t("noSuchDevice")}>
-        <a href="#/devices">{t("allDevices")}</a>
-      </EmptyState>
-    );
+    return <FormerDevice id={id} />;
   }
 
   const isUnconfirmed = problems.some((problem) => isOfType(problem, "thermometer-unconfirmed"));

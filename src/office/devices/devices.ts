@@ -197,9 +197,13 @@ export function isPushed(device: Device | undefined): boolean {
   return device?.config.platform === "push";
 }
 
-/** Whether only the device's own Pi can serve it, so that it stops when that Pi is removed. */
-export function needsOwnPi(device: Device): boolean {
-  return !isInNetwork(device) && !isPushed(device);
+/**
+ * Whether a device stops when its own Pi is removed. A script's sensor does, unless the script has
+ * also reached another Pi.
+ */
+export function needsOwnPi(replica: Replica, device: Device): boolean {
+  if (isPushed(device)) return !pushedPis(replica).has(device.id);
+  return !isInNetwork(device);
 }
 
 /** Returns the Pis that have received readings for each push sensor, apart from its own Pi. */

@@ -3,6 +3,7 @@
 import { isCustomKind } from "#base/readings/custom-kind";
 import { mappingOf } from "#base/settings/values";
 import { parts, type Reference, type Requirement, records, type User } from "#feature/reference";
+import type { Replica } from "#mesh/protocol/replica/replica";
 import { ofTables } from "#mesh/tables/cached";
 import { DEVICE_SOURCES, type Device, needsOwnPi, officeDevices } from "./devices.ts";
 import * as tables from "./tables.ts";
@@ -20,7 +21,9 @@ export const DEVICE_REFERENCES: readonly Reference[] = [
     holds: ["pi"],
     // Such a device has the alert `device-without-pi`.
     isOnlyPreviewed: true,
-    list: devicesThatNeed((device) => (needsOwnPi(device) ? [{ type: "pi", pi: device.pi }] : [])),
+    list: devicesThatNeed((device, replica) =>
+      needsOwnPi(replica, device) ? [{ type: "pi", pi: device.pi }] : [],
+    ),
   },
   parts(tables.passwordTable, ["device"], (device) => ({ device })),
   ...records(["pi"], tables.successorTable),
@@ -42,14 +45,14 @@ export const DEVICE_REFERENCES: readonly Reference[] = [
   ),
 ];
 
-function devicesThatNeed(listNeeds: (device: Device) => Requirement[]) {
-  return ofTables(DEVICE_SOURCES, (replica): User[] =>
+function devicesThatNeed(listNeeds: (device: Device, replica: Replica) => Requirement[]) {
+  return ofTables([...DEVICE_SOURCES, tables.pushedTable], (replica): User[] =>
     [...officeDevices(replica).values()].map((device) => ({
       type: "device",
       id: device.id,
       name: device.name,
       row: tables.deviceTable.entryKey(device.id),
-      needs: listNeeds(device),
+      needs: listNeeds(device, replica),
     })),
   );
 }

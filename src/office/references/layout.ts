@@ -7,7 +7,7 @@ import type { CustomMeasurement } from "#base/readings/custom-kind";
 import type { Kind } from "#base/readings/kind";
 import { isSameList } from "#base/same-list";
 import type { FeatureContext } from "#feature/feature";
-import { type Device, mayReport } from "../devices/devices.ts";
+import { type Device, mayReport, needsOwnPi } from "../devices/devices.ts";
 import { roomOfReading, type SampleLayout } from "../devices/sample-index.ts";
 import { deviceOfSensor } from "../devices/shared/device-id.ts";
 import { nodeRoom } from "../nodes/node-views.ts";
@@ -16,8 +16,11 @@ import { roomsFeature } from "../rooms/feature.ts";
 import type { KnownRoom } from "../rooms/views.ts";
 import { officeMeasurements } from "../settings/tables.ts";
 
-/** A device with the room that it is in, even if that only follows from its Pi's room. */
-export type PlacedDevice = Device & { readonly room: string };
+export type PlacedDevice = Device & {
+  /** The room that the device is in, even if that only follows from its Pi's room. */
+  readonly room: string;
+  readonly needsOwnPi: boolean;
+};
 
 /** A kind of reading that a sensor has reported. The reading may be stale. */
 export interface Channel {
@@ -65,7 +68,7 @@ export class OfficeLayout {
   get now(): Layout {
     const { replica, use } = this.context;
     const samples = use(roomsFeature).current.index.layout();
-    // This is also a new list after a Pi has moved.
+    // This is also a new list after a Pi has moved, or a script has reached another Pi.
     const rooms = use(roomsFeature).known();
     const measurements = officeMeasurements(replica);
     const removals = removedPiTable.rows(replica);
@@ -78,6 +81,7 @@ export class OfficeLayout {
       devices: [...samples.devices.values()].map((device) => ({
         ...device,
         room: device.room ?? nodeRoom(replica, device.pi),
+        needsOwnPi: needsOwnPi(replica, device),
       })),
       channels: this.listChannels(samples),
       measurements,

@@ -4,7 +4,7 @@ import type { Change } from "#base/change";
 import type { NodeId } from "#base/id";
 import type { FeatureContext } from "#feature/feature";
 import { predictDevices } from "../devices/changes.ts";
-import { type Device, needsOwnPi } from "../devices/devices.ts";
+import { needsOwnPi } from "../devices/devices.ts";
 import { deviceOfSensor } from "../devices/shared/device-id.ts";
 import { nodeRoom } from "../nodes/node-views.ts";
 import { piTable, removedPiTable } from "../nodes/tables.ts";
@@ -27,7 +27,11 @@ export function predictLayout(
   // A sensor that nobody has added only exists while its Pi reports it.
   const devices = [...predictDevices(changes, replica).values()]
     .filter(({ pi, isAdopted }) => isAdopted || !leaving.has(pi))
-    .map((device) => ({ ...device, room: device.room ?? roomOfPi(device.pi) }));
+    .map((device) => ({
+      ...device,
+      room: device.room ?? roomOfPi(device.pi),
+      needsOwnPi: needsOwnPi(replica, device),
+    }));
   const deviceById = new Map(devices.map((device) => [device.id, device]));
 
   const follow = (channel: Channel): Channel | [] => {
@@ -35,7 +39,7 @@ export function predictLayout(
     const before = now.deviceById.get(id);
     const after = deviceById.get(id);
     if (before === undefined) return channel;
-    if (after === undefined || isLeftBehind(after, leaving)) return [];
+    if (after === undefined || (after.needsOwnPi && leaving.has(after.pi))) return [];
     return after.room === before.room ? channel : { ...channel, room: after.room };
   };
 
@@ -51,10 +55,6 @@ export function predictLayout(
     measurements: now.measurements,
     removedPis: new Set([...now.removedPis, ...leaving]),
   });
-}
-
-function isLeftBehind(device: Device, leaving: ReadonlySet<NodeId>): boolean {
-  return leaving.has(device.pi) && needsOwnPi(device);
 }
 
 /** Returns the rooms that will exist even without a Pi. Any other room vanishes with its last Pi. */

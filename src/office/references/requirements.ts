@@ -5,7 +5,6 @@ import { isListed } from "#base/readings/custom-kind";
 import type { Kind } from "#base/readings/kind";
 import { mappingOf } from "#base/settings/values";
 import type { ReadingNeed, Requirement, SwitchNeed, User } from "#feature/reference";
-import { needsOwnPi } from "../devices/devices.ts";
 import { countsForRoom } from "../devices/shared/counting.ts";
 import { deviceOfSensor } from "../devices/shared/device-id.ts";
 import { mountingOf } from "../rooms/build-views.ts";
@@ -148,7 +147,7 @@ function checkWhereabouts(
 }
 
 function hasLostPi(device: PlacedDevice, { removedPis }: Layout): boolean {
-  return removedPis.has(device.pi) && needsOwnPi(device);
+  return removedPis.has(device.pi) && device.needsOwnPi;
 }
 
 /** A stale reading meets a need, because the sensor's silence has an alert of its own. */

@@ -188,6 +188,21 @@ test("an export with a rule for a removed device can be imported again", async (
   assert.deepEqual(await listBroken(), ["rule/airing: no-device"]);
 });
 
+test("the preview of a Pi's removal names a script that has only reached that Pi", async (context) => {
+  const { office, back, call, listBroken, preview } = await furnishedOffice(context);
+  await back.call("PUT /v1/devices/vault", { platform: "push", name: "Vault" });
+  await back.setOffice({ rules: { vault: { ...RULES.warm, sensor: "vault" } } });
+  await office.run(2 * SECOND_MS);
+  const affected = await preview("nodes/pantry-pi/dependents");
+  assert.deepEqual(
+    affected.filter((line) => /vault|icebox/.test(line)),
+    ["device vault stops", "rule vault stops"],
+  );
+
+  await call("DELETE /v1/nodes/pantry-pi");
+  assert.ok((await listBroken()).includes("rule/vault: no-pi"));
+});
+
 test("a successor that can't do the job is refused, and nothing changes", async (context) => {
   const { office, front, call } = await furnishedOffice(context);
   await call("PUT /v1/devices/valve", {
