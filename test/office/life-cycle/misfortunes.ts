@@ -1,4 +1,4 @@
-// What can go wrong while people edit an office.
+// Lists the things that can go wrong while people edit an office.
 
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import type { MemoryPi } from "../../support/memory-office.ts";

@@ -59,7 +59,7 @@ export interface Setup {
 }
 
 /**
- * What each script sends, by the first word of its device's ID. No temperature, and no mean of two,
+ * The readings that each script sends, by the first word of its device's ID. No temperature, and no mean of two,
  * is close to a rule's limit or to the thermostats' target. Otherwise, a hysteresis would make the
  * present depend on the past.
  */
@@ -69,7 +69,7 @@ export const SCRIPTS: ByKey<ByKey<number>> = {
   rack: { temperature: 23 },
   fridge: { temperature: 12 },
 };
-/** What the thermometers publish, by their MQTT topics. */
+/** The messages that the thermometers publish, by their MQTT topics. */
 export const PROBES: ByKey<string> = { "probes/1": "10", "probes/2": "19", "probes/3": "11" };
 export const LEAK_TOPICS = ["leaks/1", "leaks/2", "leaks/3"] as const;
 

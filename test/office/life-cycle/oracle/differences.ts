@@ -1,4 +1,4 @@
-/** What was observed, as a text for each subject, such as `room lab temperature`. */
+/** The observations, as a text for each subject, such as `room lab temperature`. */
 export type Facts = Readonly<Record<string, string>>;
 
 /** Returns a fault for each subject that isn't as expected. */
