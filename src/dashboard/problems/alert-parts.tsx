@@ -1,6 +1,7 @@
 // The parts that current and past alerts have in common.
 
 import { textsIn } from "#base/language/translate";
+import { describeBrokenUser } from "#base/problems/dependent-name";
 import { isOfType } from "#base/problems/fault";
 import type { Severity } from "#base/problems/order";
 import type { Problem } from "#base/problems/problem";
@@ -13,7 +14,14 @@ import { isSerious } from "./room-look.ts";
 import { SEVERITY_LOOKS } from "./severity-looks.ts";
 
 /** The first sentence about these problems says no more than their title. */
-const RESTATED = ["pi-offline", "pi-stopped", "room-silent", "host-missing", "valve-off"];
+const RESTATED = [
+  "pi-offline",
+  "pi-stopped",
+  "room-silent",
+  "host-missing",
+  "valve-off",
+  "reference-broken",
+];
 
 export function SeverityIcon({ severity }: { severity: Severity }) {
   return (
@@ -47,7 +55,12 @@ export function detailOf(problem: Problem, locale: Locale): string {
   if (isOfType(problem, "rule")) return describeBreach(problem, locale);
 
   const sentence = sentenceOf(problem, locale);
-  return RESTATED.includes(problem.type) ? sentence.replace(/^.*?\. /, "") : sentence;
+  if (!RESTATED.includes(problem.type)) return sentence;
+
+  // The sentence may begin with a rule's message, which can contain full stops of its own.
+  const isQuoting = isOfType(problem, "reference-broken");
+  const quoted = isQuoting ? describeBrokenUser(problem.figures, locale.settings.language) : "";
+  return sentence.slice(quoted.length).replace(/^.*?\. /, "");
 }
 
 /** Says which reading made a rule raise its alert, and what to do if the alert is serious. */

@@ -12,6 +12,9 @@ const during = (misfortune: Misfortune, pi: number, edit: Step): Step => ({
 });
 
 export const CASES: Readonly<Record<string, readonly Step[]>> = {
+  "a new safe state of a switch that is away": [
+    during("the plugs are away", 1, step("change a safe state", "fan")),
+  ],
   "a moved sensor": [step("move a sensor", "wall", "attic")],
   "a moved Pi": [step("move a Pi", 2, "hall")],
   "a kind that is left out": [step("leave out a kind", "wall")],

@@ -12,6 +12,7 @@ const NAMES = [
   "a wet leak sensor that is edited",
   "replaced sensors",
   "removed actuators",
+  "a new safe state of a switch that is away",
   "a new plug with the ID of a removed one",
   "a new address of the same plug",
   "a plug that is removed on one side of a partition, and rewired on the other",

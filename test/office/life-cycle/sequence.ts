@@ -192,10 +192,11 @@ class Sequence {
   private async stopReplacedPi(request: string, via: MemoryPi): Promise<void> {
     const { office } = this;
     const old = office.pis.find(({ host }) => request.includes(`/nodes/${host.id}?successor`));
-    if (old?.host.process === undefined || via !== office.front) return;
+    if (old === undefined) return;
 
-    await office.wait(old.stop());
-    await office.run(10 * SECOND_MS);
+    // A Pi that is cut off can't stop another one, and only has to notice that it can't reach it.
+    if (old.host.process !== undefined && via === office.front) await office.wait(old.stop());
+    await office.run(20 * SECOND_MS);
   }
 
   private async readPreview([request, body]: Request): Promise<Dependent[] | undefined> {

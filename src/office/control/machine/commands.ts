@@ -67,7 +67,8 @@ export function needsCommand(
 export function repeatAtMs(machine: SwitchMachine, moment: Moment): Millis {
   const { device, state } = machine;
   if (device.hasTimer && state !== device.safe) return timerRenewalAtMs(machine, moment);
-  return isBlind(machine) ? blindRepeatAtMs(machine, moment) : NEVER;
+  if (isBlind(machine)) return blindRepeatAtMs(machine, moment);
+  return state === device.safe ? oldTimerRepeatAtMs(machine) : NEVER;
 }
 
 /** Enters the "switching" phase. The returned `forMs` is the duration for the device's timer. */
@@ -229,6 +230,17 @@ function timerRenewalAtMs(machine: SwitchMachine, { nowMs, policy }: Moment): Mi
   if (endsAtMaxRunTime) return NEVER;
 
   return timerEndsMs - RENEWAL_LEAD_MS;
+}
+
+/**
+ * Returns when to repeat the command for a new safe state, which cancels the timer of the old one.
+ * The device's state doesn't show whether that command has arrived.
+ */
+function oldTimerRepeatAtMs({ device, commands: { last } }: SwitchMachine): Millis {
+  if (!device.hasNewSafeState || last === undefined) return NEVER;
+
+  const repeatMs = last.atMs + REPEAT_MS.min;
+  return repeatMs < device.openedMs + DEVICE_TIMER_MS ? repeatMs : NEVER;
 }
 
 /** Returns when to repeat a command to a device that confirms nothing, and may have missed it. */

@@ -66,6 +66,8 @@ export interface DeviceTraits {
   readonly hasTimer: boolean;
   /** A newly added device that is found to be off doesn't have to wait for its minimum off time. */
   readonly isJustAdded: boolean;
+  /** Its safe state has just been changed, so a timer for the earlier one may still be running. */
+  readonly hasNewSafeState?: boolean;
   /** When this process opened the device's driver. */
   readonly openedMs: Millis;
 }

@@ -99,8 +99,9 @@ export function comparePresses(
 export function explainToNewDevice(context: FeatureContext, oldId: string, newId: string): void {
   const { replica, self } = context;
   const row = actuatorTable.get(replica, self, oldId);
-  if (row?.switchedApart === undefined || actuatorTable.get(replica, self, newId)) return;
+  if (row?.sent === undefined || actuatorTable.get(replica, self, newId)) return;
 
-  const withoutOverride = { ...row, request: undefined, heard: undefined };
-  actuatorTable.set(context, newId, { ...withoutOverride, version: 0, isOver: 1 });
+  // Even a command that only renewed a timer was a change if the new device had switched it off.
+  const command = { ...row, switchedApart: row.sent, request: undefined, heard: undefined };
+  actuatorTable.set(context, newId, { ...command, version: 0, isOver: 1 });
 }

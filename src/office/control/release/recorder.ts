@@ -45,6 +45,12 @@ export class ReleaseRecorder {
     this.key = keyOf(context, device, this.mac);
   }
 
+  /** Whether the hardware was last driven with another safe state. Ask before the first `record`. */
+  get hasNewSafeState(): boolean {
+    const open = this.key && findOpenRelease(this.context.replica, this.key);
+    return open ? open.device.config.safe !== this.config.safe : false;
+  }
+
   /** Whether a device still uses the hardware, or a stored release will make it safe. */
   get isLookedAfter(): boolean {
     const { replica } = this.context;

@@ -45,7 +45,7 @@ export class HardwareWatch {
    * change was right.
    *
    * Exception: a heater or a fan follows a thermometer, so it may pause until an edited thermometer
-   * has sent its next reading.
+   * has sent its next reading. Likewise, a shared boiler follows the valves and heaters of its rooms.
    */
   findInterruptions(setup: Setup, requests: readonly Accepted[]): string[] {
     const removed = requests.map(({ request }) => parseRemoval(request).id);
@@ -54,10 +54,17 @@ export class HardwareWatch {
       return device === undefined || isSensor(device);
     });
 
-    return this.listPlugs(setup).flatMap(([id, { kind }, plug]) => {
+    const editedHeaters = requests.flatMap(({ request, before }) => {
+      const id = /\/devices\/([^?]+)/.exec(request)?.[1] ?? "";
+      const device = before.devices[id];
+      return device?.kind === "heating" || device?.platform === "mqtt_valve" ? id : [];
+    });
+
+    return this.listPlugs(setup).flatMap(([id, { kind, for_rooms }, plug]) => {
       const start = this.atStart.get(id);
       if (start?.plug !== plug || removed.includes(id)) return [];
       if (isSensorEdited && (kind === "heating" || id.startsWith("fan"))) return [];
+      if (for_rooms && editedHeaters.some((other) => other !== id)) return [];
 
       const changes = plug.changes.slice(start.count);
       return changes.length > 1 ? `switched: ${id} went ${changes.join(", ")}` : [];
