@@ -8,7 +8,7 @@ import type { Kind } from "#base/readings/kind";
 import { isSameList } from "#base/same-list";
 import type { FeatureContext } from "#feature/feature";
 import { type Device, mayReport, needsOwnPi } from "../devices/devices.ts";
-import { roomOfReading, type SampleLayout } from "../devices/sample-index.ts";
+import type { SampleLayout } from "../devices/sample-index.ts";
 import { deviceOfSensor } from "../devices/shared/device-id.ts";
 import { nodeRoom } from "../nodes/node-views.ts";
 import { removedPiTable } from "../nodes/tables.ts";
@@ -76,14 +76,15 @@ export class OfficeLayout {
     const inputs = [samples, rooms, measurements, removals];
     if (this.cached && isSameList(inputs, this.cached.inputs)) return this.cached.layout;
 
+    const devices = [...samples.devices.values()].map((device) => ({
+      ...device,
+      room: device.room ?? nodeRoom(replica, device.pi),
+      needsOwnPi: needsOwnPi(replica, device),
+    }));
     const layout = indexLayout({
       rooms,
-      devices: [...samples.devices.values()].map((device) => ({
-        ...device,
-        room: device.room ?? nodeRoom(replica, device.pi),
-        needsOwnPi: needsOwnPi(replica, device),
-      })),
-      channels: this.listChannels(samples),
+      devices,
+      channels: this.listChannels(samples, devices),
       measurements,
       removedPis: new Set(removals.map(({ key }) => key.node)),
     });
@@ -91,15 +92,17 @@ export class OfficeLayout {
     return layout;
   }
 
-  private listChannels({ all, devices }: SampleLayout): Channel[] {
+  private listChannels({ all }: SampleLayout, devices: readonly PlacedDevice[]): Channel[] {
+    const roomById = new Map(devices.map(({ id, room }) => [id, room]));
     return all
       .filter(({ node, sensor }) => mayReport(this.context.replica, node.origin, sensor))
       .flatMap(({ sensor, deviceId, channels }) =>
-        channels.map((channel) => ({
-          sensor,
-          kind: channel.kind,
-          room: roomOfReading(channel, devices.get(deviceId)),
-        })),
+        channels.map(({ kind, room }) => {
+          // An old reading may still name the room that its sensor has left. Only a script that
+          // names the room of each reading has sensors outside its device's room.
+          const namesRoom = sensor === `${deviceId}.${room}`;
+          return { sensor, kind, room: namesRoom ? room : (roomById.get(deviceId) ?? room) };
+        }),
       );
   }
 }

@@ -93,7 +93,9 @@ export function startCommand(
     wasIgnored: isChange && last?.awaitsConfirmation === true && last.state === to,
     timerEndsMs: device.hasTimer && to !== device.safe ? nowMs + forMs : NEVER,
   };
-  const changed = isChange ? withChangeUnderWay(before, phase, competitors) : before;
+  const changed = isChange
+    ? withChangeUnderWay(before, phase, competitors)
+    : withRepeatUnderWay(before, phase, competitors);
 
   const awaitsConfirmation = isChange && !isBlind(before);
   const commands = {
@@ -162,6 +164,20 @@ function withChangeUnderWay(
 
   // We assume that the timer starts now, because even a failed command may have arrived.
   return to === machine.device.safe ? machine : { ...machine, timerEndsMs };
+}
+
+/**
+ * A Pi that continues a run before the device's first report may be undoing a competitor's command
+ * without knowing it. The other side must not take that for a button press.
+ */
+function withRepeatUnderWay(
+  machine: SwitchMachine,
+  { to, askedMs }: PendingCommand,
+  competitors: Competitors,
+): SwitchMachine {
+  const isUnseenRun = !machine.reads.hasReported && to !== machine.device.safe;
+  const mayUndo = isUnseenRun && machine.device.isReadable && competitors.maySwitchSince(askedMs);
+  return mayUndo ? { ...machine, switchedApart: to } : machine;
 }
 
 /**

@@ -36,6 +36,7 @@ import {
   writtenAt,
 } from "../../devices/stored-readings.ts";
 import { nodesFeature } from "../../nodes/feature.ts";
+import { JOBS } from "../../rooms/targets/equipment.ts";
 import { isFormerJob } from "../../rooms/targets/job-series.ts";
 import { officeMeasurements } from "../../settings/tables.ts";
 import { HOLD_MS_MAX } from "../readings.ts";
@@ -46,9 +47,14 @@ import { countedWithoutLog, isWiredElsewhere } from "./device-past.ts";
 
 const RECHECK_MS = MINUTE_MS;
 
+type WatchedReading = Pick<
+  StoredReading,
+  "key" | "sensor" | "kind" | "room" | "everyMs" | "restored" | "settingsHash"
+>;
+
 /** This Pi's latest reading in a series. */
 interface Sighting {
-  readonly reading: StoredReading;
+  readonly reading: WatchedReading;
   readonly measuredMs: Millis;
   readonly state: SeriesChange["state"];
 }
@@ -101,8 +107,8 @@ export class SeriesWatcher {
     this.checkedMs = clock.monotonicMs();
     if (isFirst) this.noteMisplaced();
 
-    const before = this.seen;
     const present = this.findSeries();
+    const before = isFirst ? this.recallJobs(present) : this.seen;
     const channels = new Set([...present.values()].map(({ reading }) => reading.key));
     const deleted = [...before]
       .filter(([key]) => !present.has(key))
@@ -120,6 +126,25 @@ export class SeriesWatcher {
         this.compare(sighting, before.get(key), nowMs),
       ),
     );
+  }
+
+  /**
+   * Returns the heating and cooling that this Pi recorded during a failover before its restart. Its
+   * last state there may still be shown, so an edit has to end it.
+   */
+  private recallJobs(present: ReadonlyMap<string, Sighting>): ReadonlyMap<string, Sighting> {
+    const { replica, clock } = this.context;
+    const handedOver = this.listRecorded().flatMap((series) => {
+      const { sensor, room } = series;
+      const kind = JOBS.find((job) => job === series.kind);
+      if (kind === undefined || present.has(keyOfSeries(series))) return [];
+      if (listChanges(replica, series).at(-1)?.state === "gone") return [];
+
+      const reading = { key: `${sensor}/${kind}`, sensor, kind, room, everyMs: HOUR_MS };
+      const sighting = { reading, measuredMs: clock.wallMs(), state: "counts" } as const;
+      return [[keyOfSeries(series), sighting] as const];
+    });
+    return new Map(handedOver);
   }
 
   /**
@@ -166,7 +191,7 @@ export class SeriesWatcher {
   }
 
   /** Decides what a reading means for its room, in the same way as the room's current value. */
-  private judge(reading: StoredReading): SeriesChange["state"] {
+  private judge(reading: WatchedReading): SeriesChange["state"] {
     const { replica, self } = this.context;
     const { sensor, kind } = reading;
     const device = officeDevices(replica).get(deviceOfSensor(sensor));
@@ -185,7 +210,7 @@ export class SeriesWatcher {
    * Whether a reading is in the room in which its sensor is now. This doesn't wait until the reading
    * has been moved, because one edit can both move a fridge's probe and let it count.
    */
-  private isInItsRoom({ sensor, room }: StoredReading, device: Device | undefined): boolean {
+  private isInItsRoom({ sensor, room }: WatchedReading, device: Device | undefined): boolean {
     // A script can name the room of each reading.
     if (device === undefined || sensor === `${device.id}.${room}`) return true;
     // An actuator can serve several rooms. `isFormerJob` checks those.
@@ -195,7 +220,7 @@ export class SeriesWatcher {
 
   /** Judges a series whose readings this Pi has deleted. It has ended, unless another Pi has it. */
   private judgeDeleted(
-    reading: StoredReading,
+    reading: WatchedReading,
     channels: ReadonlySet<string>,
   ): SeriesChange["state"] {
     const device = officeDevices(this.context.replica).get(deviceOfSensor(reading.sensor));
