@@ -93,6 +93,23 @@ test("the dashboard says what a change affects, and helps to repair it", {
     },
   );
 
+  await context.test("another use for a plug says which rules will stop", async () => {
+    await addDevice("torch", lamp("Porch"));
+    await addRule("torch", { hours: "working", switch: "torch" });
+    await editSettings("torch");
+    const use = page.locator("[id='setting-simulated_switch.kind']");
+    await use.selectOption("heating");
+    await press("Save");
+    await waitForText(dialog.getByRole("listitem"), /torch.*will stop working/);
+    await inspect(page, "change-use");
+    assert.equal((await device("torch")).settings?.kind, "light");
+
+    await press("Save anyway");
+    await page.getByRole("status").getByText("Saved").waitFor();
+    assert.equal((await device("torch")).settings?.kind, "heating");
+    await pi.call("DELETE /v1/rules/torch");
+  });
+
   await context.test("a removal offers a replacement, which can be a new device", async () => {
     await addDevice("fridge", { room: "Store", counts_for_room: false });
     await addRule("thaw", { ...TOO_WARM, sensor: "fridge", say: "The fridge is warm." });
@@ -118,6 +135,32 @@ test("the dashboard says what a change affects, and helps to repair it", {
     const { name, room, settings } = await device(String((await rule("thaw")).sensor));
     assert.deepEqual([name, room, settings?.counts_for_room], ["Probe", "store", false]);
     assert.equal((await devices()).fridge, undefined);
+  });
+
+  await context.test("removing a wet sensor says that its alert will be resolved", async () => {
+    await addDevice("puddle", { room: "Laundry" });
+    await pi.office.wait(pi.call("POST /v1/readings", { sensor: "puddle", leak: true }));
+    await open("devices/puddle");
+    await chooseAction(page, "Remove device");
+    await dialog.getByText(textsIn("en", "devices")("removalEndsLeak")).waitFor();
+    await inspect(page, "remove-wet-sensor");
+
+    await press("Remove device");
+    await until("the alert is resolved", async () => {
+      await pi.office.run(MINUTE_MS);
+      return !JSON.stringify(await pi.call("GET /v1/alerts")).includes("puddle");
+    });
+  });
+
+  await context.test("a measurement that is in use is refused once", async () => {
+    await pi.setOffice({ measurements: { depth: { name: "Depth" } } });
+    await addRule("depth", { kind: "Depth", above: 3, say: "Pump it out." });
+    await open("settings/measurements");
+    await press("Remove (Depth)");
+    await press("Save");
+    const refusals = page.getByText(/can't be removed/).filter({ visible: true });
+    await refusals.first().waitFor();
+    assert.equal(await refusals.count(), 1);
   });
 
   await context.test("a new topic is the same sensor, or another one", async () => {

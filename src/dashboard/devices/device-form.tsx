@@ -236,9 +236,12 @@ export function DeviceForm({ office, id, settings, room }: Props) {
 
     // A device without a room of its own is in its Pi's room, so it moves when it gets another Pi.
     const isMoved = values.node !== baseSettings.node && baseSettings.room === undefined;
-    const plan = { node: String(values.node) };
-    const preview = isMoved ? dependentsPath(`/v1/devices/${oldId}`, plan) : undefined;
-    return confirmMove<unknown>({ name: String(values.name), preview }, () =>
+    const hasNewUse = platform.role === "actuator" && values.kind !== baseSettings.kind;
+    const kind = hasNewUse ? String(values.kind ?? fields.kind?.default) : undefined;
+    const plan = { node: String(values.node), kind };
+    const preview = isMoved || hasNewUse ? dependentsPath(`/v1/devices/${oldId}`, plan) : undefined;
+    const verb = hasNewUse ? "change" : "move";
+    return confirmMove<unknown>({ name: String(values.name), preview, verb }, () =>
       hardware === "same" ? update(values) : replace(oldId),
     );
   };

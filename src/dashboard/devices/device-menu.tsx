@@ -14,6 +14,7 @@ import { useSaveEdit } from "../forms/use-save-edit.tsx";
 import { SmallButton } from "../parts/controls.tsx";
 import { Menu, MenuItem } from "../parts/menu.tsx";
 import { useTexts } from "../texts/locale.ts";
+import { LeakWarning } from "./leak-warning.tsx";
 import { ReplaceDevice } from "./replace-device.tsx";
 import { RoomChoice, roomOfName, useNameAndRoomTexts } from "./room-choice.tsx";
 
@@ -122,6 +123,7 @@ function RemoveDevice({ device: { id, name }, replace, close }: RemoveProps) {
       close={close}
     >
       <p>{t("confirmRemoval", { name })}</p>
+      <LeakWarning id={id} />
       <Dependents read={dependents} />
       {Boolean(dependents.data?.length) && (
         <p class="control-row muted">

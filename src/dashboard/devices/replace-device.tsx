@@ -14,6 +14,7 @@ import { Choice, FormDialog } from "../forms/forms.tsx";
 import type { Option } from "../parts/controls.tsx";
 import { compareNames, roomName } from "../texts/format.ts";
 import { useTexts } from "../texts/locale.ts";
+import { LeakWarning } from "./leak-warning.tsx";
 import { replaceDevice } from "./replacement.ts";
 
 interface Props {
@@ -63,6 +64,7 @@ export function ReplaceDevice({ device, devices, proposed, close }: Props) {
           <p>{t(`replace.takesOver.${role}`, names)}</p>
           <Dependents read={dependents} />
           <p class="muted">{t("replace.removes", names)}</p>
+          <LeakWarning id={id} />
         </>
       )}
     </FormDialog>

@@ -1,4 +1,5 @@
 // Asks the user before a device, a Pi or a room is moved, if the move affects anything.
+// Giving an actuator another use takes it away from its rules in the same way.
 
 import { useState } from "preact/hooks";
 import { failure, lacksPermission, send, type WriteResult } from "../connection/requests.ts";
@@ -7,16 +8,21 @@ import { Dialog } from "../parts/dialog.tsx";
 import { useTexts } from "../texts/locale.ts";
 import { Dependents, isChecking, useDependents } from "./dependents.tsx";
 
+type Verb = "move" | "change";
+
 interface Move {
   /** The name of the thing that moves. */
   readonly name: string;
   /** The result of `dependentsPath`, or undefined if this edit doesn't move anything. */
   readonly preview: string | undefined;
+  /** What the dialog calls the edit. The default is "move". */
+  readonly verb?: Verb;
 }
 
 interface Question {
   readonly name: string;
   readonly preview: string;
+  readonly verb: Verb;
   answer(choice: "move" | "back"): void;
 }
 
@@ -29,7 +35,7 @@ export function useConfirmMove() {
   const [question, setQuestion] = useState<Question>();
 
   async function confirmMove<T>(
-    { name, preview }: Move,
+    { name, preview, verb = "move" }: Move,
     save: () => Promise<WriteResult<T>>,
   ): Promise<WriteResult<T>> {
     if (preview === undefined) return save();
@@ -40,7 +46,7 @@ export function useConfirmMove() {
     if (!dependents.ok && lacksPermission(dependents)) return dependents;
 
     const choice = await new Promise<"move" | "back">((answer) =>
-      setQuestion({ name, preview, answer }),
+      setQuestion({ name, preview, verb, answer }),
     );
     setQuestion(undefined);
     return choice === "move" ? save() : failure(t("nothingSaved"));
@@ -49,17 +55,17 @@ export function useConfirmMove() {
   return { confirmMove, moveDialog: question && <MoveDialog {...question} /> };
 }
 
-function MoveDialog({ name, preview, answer }: Question) {
+function MoveDialog({ name, preview, verb, answer }: Question) {
   const t = useTexts("common");
   const read = useDependents(preview);
   const back = () => answer("back");
   return (
-    <Dialog title={t("dependents.moveTitle", { name })} close={back}>
+    <Dialog title={t(`dependents.${verb}Title`, { name })} close={back}>
       <div class="fields">
         <Dependents read={read} />
         <p class="actions">
           <button type="button" disabled={isChecking(read)} onClick={() => answer("move")}>
-            {t("dependents.move")}
+            {t(`dependents.${verb}`)}
           </button>
           <SecondaryButton onClick={back}>{t("editConflict.back")}</SecondaryButton>
         </p>

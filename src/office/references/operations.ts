@@ -4,8 +4,9 @@
 import * as v from "valibot";
 import type { Change } from "#base/change";
 import { parseNodeId } from "#base/id";
+import { ACTUATOR_KINDS } from "#base/readings/actuator";
 import type { FeatureContext } from "#feature/feature";
-import { list, optionalField, roomParameter, textParameter } from "#feature/fields";
+import { list, optionalField, roomParameter, textParameter, word } from "#feature/fields";
 import { type Operation, operation } from "#feature/operation";
 import { deviceParams, findDevice, NO_SUCH_DEVICE } from "../devices/find-device.ts";
 import { deviceTable } from "../devices/tables.ts";
@@ -36,6 +37,10 @@ export const previewOperations: readonly Operation<OfficeLayout>[] = [
     query: v.strictObject({
       to_room: newRoom,
       to_node: optionalField(textParameter("self"), "Ask about a move to this Pi instead."),
+      to_kind: optionalField(
+        word(ACTUATOR_KINDS),
+        "Ask about using an actuator for this purpose instead.",
+      ),
       successor: optionalField(
         textParameter("desk"),
         "Ask about a replacement by the device with this ID or name instead.",
@@ -50,13 +55,14 @@ export const previewOperations: readonly Operation<OfficeLayout>[] = [
         const { changes, redirected } = planReplacement(device, successor, layout);
         return previewChanges(changes, layout, redirected);
       }
-      if ((query.to_room ?? query.to_node) === undefined)
+      if ((query.to_room ?? query.to_node ?? query.to_kind) === undefined)
         return previewChanges([deviceTable.change(device.id)], layout);
 
       const pi = query.to_node ? knownNode(query.to_node, context.use(nodesFeature)).id : device.pi;
       const { room = device.room, changes } = findDestination(query.to_room, context);
-      const move = deviceTable.change(device.id, { ...device.settings, pi, ...(room && { room }) });
-      return previewChanges([...changes, move], layout);
+      const use = device.role === "actuator" && query.to_kind && { kind: query.to_kind };
+      const settings = { ...device.settings, ...use, pi, ...(room && { room }) };
+      return previewChanges([...changes, deviceTable.change(device.id, settings)], layout);
     },
   }),
   operation({

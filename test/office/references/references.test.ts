@@ -35,6 +35,13 @@ const EDITS: Record<
     ["rule airing stops"],
     ["rule/airing: no-reading"],
   ],
+  "a fan's plug is used for a heater": [
+    "PATCH /v1/devices/blower",
+    { kind: "heating" },
+    "devices/blower/dependents?to_kind=heating",
+    ["rule airing stops"],
+    ["rule/airing: has-thermostat"],
+  ],
   "the last lamp is removed": [
     "DELETE /v1/devices/lantern",
     undefined,
