@@ -139,7 +139,7 @@ test("each type of alert shows its start time and its silence", { skip }, async 
   for (const type of Object.keys(PROBLEM_TYPES) as (keyof typeof PROBLEM_TYPES)[]) {
     const alert = asAlert(exampleOf(type));
     const firing = await show({ alerts: [alert] }, STATUSES);
-    const buttons = type === "plug-not-released" ? "Silence ?Dismiss" : "Silence";
+    const buttons = type === "plug-not-released" ? "Silence [|] Dismiss" : "Silence";
     assert.match(String(firing), new RegExp(`^Since 5 Jan.* 0?8:00 .* ${buttons}$`), type);
 
     const silenced = { ...alert, silenced_until: "2026-01-06T10:00:00.000Z" };
