@@ -6,7 +6,7 @@ import type { Change } from "#base/change";
 import { parseNodeId } from "#base/id";
 import { ACTUATOR_KINDS } from "#base/readings/actuator";
 import type { FeatureContext } from "#feature/feature";
-import { list, optionalField, roomParameter, textParameter, word } from "#feature/fields";
+import { list, optionalField, roomParameter, textParameter } from "#feature/fields";
 import { type Operation, operation } from "#feature/operation";
 import { deviceParams, findDevice, NO_SUCH_DEVICE } from "../devices/find-device.ts";
 import { deviceTable } from "../devices/tables.ts";
@@ -38,7 +38,7 @@ export const previewOperations: readonly Operation<OfficeLayout>[] = [
       to_room: newRoom,
       to_node: optionalField(textParameter("self"), "Ask about a move to this Pi instead."),
       to_kind: optionalField(
-        word(ACTUATOR_KINDS),
+        v.picklist(ACTUATOR_KINDS, `Use one of these: ${ACTUATOR_KINDS.join(", ")}.`),
         "Ask about using an actuator for this purpose instead.",
       ),
       successor: optionalField(
