@@ -220,7 +220,7 @@ function isLeftToCompetitors(
   const stance = stanceIn(machine);
   if (stance?.desired !== device.safe || stance.basis === "binding") return false;
 
-  const lacksReadings = stance.basis !== "informed";
+  const lacksReadings = stance.basis !== "informed" && competitors.mayKnowBetter;
   if (state === device.safe) return lacksReadings && device.hasTimer;
 
   // A competitor's renewal of the timer could arrive just after our command, and undo it. This is

@@ -35,6 +35,8 @@ const WAKING_MS = { connections: SECOND_MS, pis: SILENT_MS + 15 * SECOND_MS };
 export interface Competitors {
   /** Whether another Pi may have switched the device since `sinceMs`. */
   maySwitchSince(sinceMs: Millis): boolean;
+  /** Whether another Pi may have readings that this Pi lacks. A removed Pi's readings don't count. */
+  readonly mayKnowBetter: boolean;
   /** Whether this Pi has been frozen since `sinceMs`, long enough for a failover. */
   wasFrozenSince(sinceMs: Millis): boolean;
   /**
@@ -47,6 +49,7 @@ export interface Competitors {
 /** A wired device never has competing controllers, because only one Pi can reach it. */
 export const NO_COMPETITORS: Competitors = {
   maySwitchSince: () => false,
+  mayKnowBetter: false,
   wasFrozenSince: () => false,
   mayFailOver: () => false,
 };
@@ -105,7 +108,7 @@ export class MissingPis {
     const unreached = unreachedNodes(replica, self, nowMs);
     const silent = silentNodes(replica, self, nowMs);
     this.noteRemovals(nowMs);
-    if (unreached.length > 0 || this.hasRecentRemoval) this.lastUnreachableMs = nowMs;
+    if (unreached.length > 0) this.lastUnreachableMs = nowMs;
     this.hasUndecidedPi = unreached.some(({ id }) => !silent.includes(id));
 
     // The other side may switch the device twice: when it takes over from an "absent" Pi, and when
@@ -113,10 +116,6 @@ export class MissingPis {
     const count = absentNodes(replica, self, nowMs).length + silent.length;
     this.lostPis = { count, grownMs: count > this.lostPis.count ? nowMs : this.lostPis.grownMs };
     return this.snapshot(nowMs);
-  }
-
-  private get hasRecentRemoval(): boolean {
-    return this.context.clock.monotonicMs() < (this.removals?.settledMs ?? -Infinity);
   }
 
   private noteRemovals(nowMs: Millis): void {
@@ -127,16 +126,18 @@ export class MissingPis {
   }
 
   private snapshot(nowMs: Millis): Competitors {
-    const { lastUnreachableMs, freezeEndedMs, hasRecentRemoval } = this;
+    const { lastUnreachableMs, freezeEndedMs } = this;
+    const settledMs = this.removals?.settledMs ?? -Infinity;
     const { count, grownMs } = this.lostPis;
     // A freeze separates this Pi from the others just as a partition does.
     const lastApartMs = Math.max(lastUnreachableMs, freezeEndedMs);
 
     return {
-      maySwitchSince: (sinceMs) => sinceMs < lastApartMs + RELEASE_MS,
+      maySwitchSince: (sinceMs) => sinceMs < Math.max(lastApartMs, settledMs) + RELEASE_MS,
+      mayKnowBetter: nowMs < lastApartMs + RELEASE_MS,
       wasFrozenSince: (sinceMs) => sinceMs < freezeEndedMs,
       mayFailOver: (readMs) =>
-        hasRecentRemoval || (count > 0 && nowMs < Math.max(readMs, grownMs) + FAILOVER_MS),
+        nowMs < settledMs || (count > 0 && nowMs < Math.max(readMs, grownMs) + FAILOVER_MS),
     };
   }
 }
