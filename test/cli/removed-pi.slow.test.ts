@@ -22,7 +22,12 @@ test("commands don't show the ID of a removed Pi", async (context) => {
     assert.equal(code, 0, `${line}: ${stderr}`);
     return stdout;
   };
-  assert.match(await cli("pis remove hall-pi"), /^Permanently removed hall-pi\..*\n$/);
+  const [removal = "", ...effects] = (await cli("pis remove hall-pi")).trimEnd().split("\n");
+  assert.match(removal, /^Permanently removed hall-pi\./);
+  assert.deepEqual(effects, [
+    "- The device “Desk” will stop working.",
+    "- The device “box” will stop working.",
+  ]);
 
   assert.match(await cli("devices"), /hall-pi \(removed\)/);
   for (const line of ["devices", "devices show desk", "targets", "tokens", "audit-log", "pis"]) {
