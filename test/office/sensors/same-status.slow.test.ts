@@ -61,6 +61,8 @@ async function everyWay(
   const described: Partial<Record<PlatformName, readonly Way[]>> = {
     iio: [chip],
     w1: [chip],
+    // An analogue input only reports the kind in its settings.
+    ads1115: [{ ...chip, settings: { address: 0x48, kind } }],
     esphome: [wifi(2)],
     shelly_sensor: [wifi(3)],
     airgradient: [wifi(4)],
