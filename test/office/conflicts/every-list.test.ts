@@ -35,7 +35,7 @@ const EXCEPTIONS: Record<string, RegExp> = {
   "Filters apply in their order, and a calibration's points form one curve.": /^devices\..*filters/,
   "A simulated sensor only makes up values.": /^devices\.\*\.kinds$/,
   "The list is written once, with a removal.": /^(kept-access|removed-administrator|removed-pi)\b/,
-  "Watercooler writes the list for itself.": /^last-history$/,
+  "Watercooler writes the list for itself.": /^(last-history$|device-past\.removals)/,
 };
 
 /** Returns the paths of all lists in a Valibot schema. */

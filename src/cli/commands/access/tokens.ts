@@ -35,7 +35,7 @@ export const commands = {
         "--building <building>",
         "allow changes in this building only, or specify the building for --floor",
       )
-      .option("--sensor <device>", "allow readings for this sensor only (for the push role)")
+      .option("--sensor <id>", "allow readings for this sensor only (for the push role)")
       .option("--expires <duration>", "how long the token is valid, such as 12h or 30d", "never")
       .action(run(create));
     action("remove", "revoke an API token", '"Wall screen"')

@@ -20,7 +20,7 @@ export function releaseProblems(replica: Replica): readonly Problem[] {
 
 export const dismissRelease: Operation = operation({
   at: "DELETE /v1/releases/{id}",
-  summary: "Dismiss a plug-not-released alert, and stop trying to reach that plug or valve",
+  summary: "Cancel the release of a plug or valve, and dismiss its plug-not-released alert",
   needs: "admin",
   params: v.object({
     id: described(textParameter(EXAMPLE_RELEASE), "The value of `figures.release` in the alert."),
