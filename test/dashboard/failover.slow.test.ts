@@ -141,7 +141,8 @@ test("open pages and wall screens leave a dead Pi's address once that Pi is repl
   await lab.send("PATCH", "/v1/settings", { access: { visitors: "none" } });
   await office.agreed();
 
-  const [wall, sleeper] = [await browser.newPage(), await browser.newPage()];
+  const wall = await browser.newPage();
+  const sleeper = await browser.newPage();
   context.after(() => Promise.all([wall.close(), sleeper.close()]));
   // This page never reaches the second Pi's socket, so it misses the removal, as if it were asleep.
   await sleeper.routeWebSocket(`${hall.api?.replace("http", "ws")}/**`, (socket) => socket.close());

@@ -15,7 +15,7 @@ interface Move {
   readonly name: string;
   /** The result of `dependentsPath`, or undefined if this edit doesn't move anything. */
   readonly preview: string | undefined;
-  /** What the dialog calls the edit. The default is "move". */
+  /** The verb in the dialog's title and button. The default is "move". */
   readonly verb?: Verb;
 }
 

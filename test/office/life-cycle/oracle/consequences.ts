@@ -33,7 +33,8 @@ export function checkConsequences(accepted: Accepted): string[] {
   };
 
   const faults = listDifferences("consequence", describeUsers(after), describeUsers(expected));
-  const [old, heir] = [before.devices[id ?? ""], after.devices[successor ?? ""]];
+  const old = before.devices[id ?? ""];
+  const heir = after.devices[successor ?? ""];
   if (old === undefined || heir === undefined) return faults;
 
   // A successor gets the old device's role, but keeps its own name and calibration.

@@ -35,7 +35,8 @@ export async function readCharts(office: EditedOffice, fromMs = START_MS): Promi
 
 async function readIfComplete(office: EditedOffice, fromMs: Millis): Promise<Charts | undefined> {
   const untilMs = office.nowMs();
-  const [from, to] = [fromMs, untilMs].map((ms) => new Date(ms - (ms % STEP_MS)).toISOString());
+  const from = new Date(fromMs - (fromMs % STEP_MS)).toISOString();
+  const to = new Date(untilMs - (untilMs % STEP_MS)).toISOString();
   const means = new Map<string, Map<Millis, number>>();
   for (const kind of KINDS) {
     const request = `GET /v1/history/rooms?kind=${kind}&from=${from}&to=${to}&step=10s`;
@@ -52,7 +53,8 @@ async function readIfComplete(office: EditedOffice, fromMs: Millis): Promise<Cha
 export function compareCharts(now: Charts, before: Charts, untilMs: Millis): string[] {
   return [...new Set([...now.means.keys(), ...before.means.keys()])].flatMap((chart) => {
     for (let atMs = START_MS; atMs + STEP_MS <= untilMs; atMs += STEP_MS) {
-      const [is, was] = [now, before].map(({ means }) => means.get(chart)?.get(atMs) ?? "missing");
+      const is = now.means.get(chart)?.get(atMs) ?? "missing";
+      const was = before.means.get(chart)?.get(atMs) ?? "missing";
       const time = new Date(atMs).toISOString().slice(11, 19);
       if (is !== was) return `past: the chart ${chart} at ${time} is ${is}, but was ${was}`;
     }
