@@ -257,6 +257,30 @@ test("the history follows a wireless sensor's move and its corrected kind", asyn
   assert.deepEqual(await read(third), {});
 });
 
+test("a sensor's last minute in its room stays when its Pi is removed", async (context) => {
+  const scene = await createScene(context);
+  const { office, hall, lab, startMs, setClocks, add, patch, push, pass, call } = scene;
+  await add("wall", lab);
+  await push(lab, "wall", 21);
+  const [, lastMinuteMs] = await pass(2);
+  setClocks(lastMinuteMs + 45 * SECOND_MS);
+  await patch("wall", { counts_for_room: false });
+  await pass();
+
+  const period = `from=${instant(startMs)}&to=${instant(startMs + HOUR_MS)}&step=1m`;
+  const readPoints = async () => {
+    const request = `GET /v1/history?room=lab&kind=temperature&${period}`;
+    return (await office.wait(hall.call<HistoryDocument>(request))).points;
+  };
+  const points = await readPoints();
+  assert.equal(points.length, (lastMinuteMs - startMs) / MINUTE_MS + 1);
+
+  // The remaining Pi summarises a removed Pi's readings at once.
+  await call(`DELETE /v1/nodes/${lab.host.id}`);
+  await office.run(2 * MINUTE_MS);
+  assert.deepEqual(await readPoints(), points);
+});
+
 test("an hourly point only has the readings that counted", async (context) => {
   const { office, hall, lab, startMs, setClocks, add, patch, push } = await createScene(context);
   await add("probe", lab);

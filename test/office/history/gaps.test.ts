@@ -9,8 +9,10 @@ import { MemoryOffice } from "../../support/memory-office.ts";
 
 const SILENT = recordOfFault(fault("device-offline"));
 const CHATTY = recordOfFault(fault("sensor-flooding"));
+const SENSOR = { name: "Climate", platform: "push" };
+const RULE_OUT = ["PATCH /v1/devices/climate", { counts_for_room: false }] as const;
 
-type Event = "measures" | "fails" | "chatters" | "recovers";
+type Event = "measures" | "fails" | "chatters" | "recovers" | "is added" | "stops counting";
 
 /**
  * Plays the events, whose keys are their times in seconds. Returns the minutes from 0 to 9 that
@@ -28,6 +30,8 @@ async function chartedMinutes(context: TestContext, events: Readonly<Record<numb
     if (event === "measures") pi.measure(21 + Number(second) / 100);
     else if (event === "fails") deviceProblemTable.set(pi.context, "climate", SILENT);
     else if (event === "chatters") deviceProblemTable.set(pi.context, "climate", CHATTY);
+    else if (event === "is added") await office.wait(pi.call("PUT /v1/devices/climate", SENSOR));
+    else if (event === "stops counting") await office.wait(pi.call(...RULE_OUT));
     else deviceProblemTable.delete(pi.context, "climate");
     await office.run(10);
   }
@@ -71,4 +75,9 @@ test("a gap ends with the next value, even if the recovery is recorded later", a
 
 test("a problem that doesn't invalidate any value leaves no gap", async (t) => {
   assert.equal(await chartedMinutes(t, { 5: "measures", 180: "chatters" }), "0123456789");
+});
+
+test("a sensor keeps the minute in which it stops counting for its room", async (t) => {
+  const events = { 1: "is added", 5: "measures", 165: "stops counting" } as const;
+  assert.equal(await chartedMinutes(t, events), "012");
 });

@@ -116,6 +116,10 @@ export class ImportedCharts {
     const [preferred] = query.tiers ?? tiersFor(query.stepMs);
     const tier = preferred === "hour" && !hasExclusion ? "hour" : "minute";
     const lengthMs = PLANS[tier].bucketMs;
+    // The bucket in which an exclusion begins is left out, so no value is repeated in it either.
+    const leftOut = excluded.map(
+      ([startMs, endMs]): Span => [Math.floor(startMs / lengthMs) * lengthMs, endMs],
+    );
 
     for (const { body } of this.store.read(series, { tier, fromMs, toMs })) {
       const decoded = decodePacked(body);
@@ -142,7 +146,7 @@ export class ImportedCharts {
           lengthMs,
           holdMs,
           buckets,
-          excluded,
+          excluded: leftOut,
           failures: [],
           absences: [],
           shiftMs: 0,
