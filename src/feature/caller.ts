@@ -93,6 +93,7 @@ export type AuditedAction =
   | "backup"
   | "export"
   | "import"
+  | "device-replaced"
   | "scan"
   | "calendar-check"
   | "test-notification";

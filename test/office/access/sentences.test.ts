@@ -164,3 +164,13 @@ test("changes are described with their old values, even if made through differen
     "Nora removed the administrator Beatriz.",
   ]);
 });
+
+test("a replacement names the old device and its successor", async (context) => {
+  const { lab, nora } = await twoPis(context);
+  await lab.call("PUT /v1/devices/old", { platform: "push", name: "Old probe" }, nora);
+  await lab.call("PUT /v1/devices/spare", { platform: "push", name: "New probe" }, nora);
+  await lab.call("DELETE /v1/devices/old?successor=spare", undefined, nora);
+
+  const events = await lab.call<AuditEventDocument[]>("GET /v1/audit-log");
+  assert.equal(changeSentences(events, READER)[0], "Nora replaced “Old probe” with “New probe”.");
+});

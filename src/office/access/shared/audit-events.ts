@@ -162,6 +162,9 @@ function action({ id, address, newFields, isAuthor }: ParsedChange, words: Wordi
     return words.say("failed-sign-ins", { name, attempts: String(newFields.attempts) });
   }
 
+  if (id === "device-replaced")
+    return words.say("action-device-replaced", { from: textOf(newFields.from), to: name });
+
   if (id === "test-notification") {
     // A destination's ID begins with its type, as in `webhook-x7k2`.
     return words.say("action-test-notification", {
