@@ -172,5 +172,8 @@ test("a replacement names the old device and its successor", async (context) => 
   await lab.call("DELETE /v1/devices/old?successor=spare", undefined, nora);
 
   const events = await lab.call<AuditEventDocument[]>("GET /v1/audit-log");
-  assert.equal(changeSentences(events, READER)[0], "Nora replaced “Old probe” with “New probe”.");
+  assert.deepEqual(
+    changeSentences(events, READER).filter((text) => text.includes("replaced")),
+    ["Nora replaced “Old probe” with “New probe”."],
+  );
 });
