@@ -16,10 +16,9 @@ import {
 import { type Entering, type JoinIntent, readJoinIntent } from "#trust/joining/seek-office";
 import { setupCodeFile } from "#trust/keys/setup-code-file";
 import { isCodeOf } from "#trust/members/join-code";
-import { membershipPath, readMembership } from "#trust/members/membership-file";
+import { checkDataFormat, membershipPath, readMembership } from "#trust/members/membership-file";
 import { asOwner, namesIn } from "./backup/data-files.ts";
 import { finishRestore } from "./backup/finish-restore.ts";
-import { checkDataVersion } from "./older-data/check.ts";
 import { openIdentity } from "./open-data.ts";
 
 const KEY_FILES = ["identity.pem", "identity.crt"];
@@ -60,8 +59,8 @@ async function changeOffice(
   const intent = code === undefined ? ok(undefined) : readJoinIntent(code, address);
   if (!intent.ok) return intent;
 
-  const version = checkDataVersion(dataDir);
-  if (!version.ok) return version;
+  const format = checkDataFormat(dataDir);
+  if (!format.ok) return format;
 
   // If restoring a backup was interrupted, finish that first, because it can change the membership.
   const restored = finishRestore(dataDir);

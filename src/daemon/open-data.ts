@@ -3,8 +3,9 @@
 
 import { join } from "node:path";
 import { builtFile } from "#base/built-file";
-import { ok, type Result, tryOrUndefined } from "#base/result";
+import { ok, type Result } from "#base/result";
 import type { Config } from "#config/config";
+import type { UpdaterFiles } from "#feature/feature";
 import { STORE_FILE } from "#mesh/store/header";
 import type { Copyable, Store } from "#mesh/store/port";
 import { openOrUnavailable } from "#mesh/store/unavailable-store";
@@ -12,9 +13,9 @@ import { type EnterPorts, enterOffice } from "#trust/joining/enter-office";
 import { loadOrMintCertificate } from "#trust/keys/certificate";
 import { type Identity, loadOrCreateIdentity } from "#trust/keys/identity";
 import { makeFolder } from "#trust/keys/make-folder";
-import { type Membership, writeMembership } from "#trust/members/membership-file";
+import { checkDataFormat, type Membership } from "#trust/members/membership-file";
 import { finishRestore } from "./backup/finish-restore.ts";
-import { checkDataVersion } from "./older-data/check.ts";
+import { checkUpdate } from "./older-data/check.ts";
 
 export interface NodeData {
   readonly identity: Identity;
@@ -24,8 +25,12 @@ export interface NodeData {
 }
 
 /** Opens the data folder. A node that has no office yet first joins or creates one. */
-export async function openData(config: Config, ports: EnterPorts): Promise<Result<NodeData>> {
-  const format = checkDataVersion(config.dataDir);
+export async function openData(
+  config: Config,
+  ports: EnterPorts & { readonly updater?: UpdaterFiles | undefined },
+): Promise<Result<NodeData>> {
+  const update = checkUpdate(ports.updater);
+  const format = update.ok ? checkDataFormat(config.dataDir) : update;
   if (!format.ok) {
     // The data is from a version that is too old. This callback keeps systemd from restarting the
     // node.
@@ -44,10 +49,6 @@ export async function openData(config: Config, ports: EnterPorts): Promise<Resul
   const store = openOrUnavailable(join(config.dataDir, STORE_FILE), ports.log);
   if (!store.ok) return store;
 
-  if (format.value === "current" && !membership.value.checked) {
-    // On a full or read-only disk, the next start simply checks the data again.
-    tryOrUndefined(() => writeMembership(config.dataDir, { ...membership.value, checked: true }));
-  }
   return ok({ identity, certificatePem, membership: membership.value, store: store.value });
 }
 

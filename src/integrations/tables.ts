@@ -52,7 +52,7 @@ export const FIRING_BYTES_MAX = 4_800;
 export const RECEIPTS_MAX = 600;
 
 /** Packs 32-bit hashes into four bytes each. All supported processors are little-endian. */
-const receiptsField = mapped(
+export const receiptsField = mapped(
   bytes(5, 4 * RECEIPTS_MAX),
   (receipts: readonly number[]) => new Uint8Array(Uint32Array.from(receipts).buffer),
   (packed) => [

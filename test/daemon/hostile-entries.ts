@@ -200,7 +200,7 @@ export function hostileEntries(
     ],
     "switch-event": [`${device}/${pick([0, 1])}`, {}],
     systems: ["", { configured: ["a"], failing: ["a"], outcomes: [{ id: "a", failure: "a" }] }],
-    announced: ["abcdef01", { id: 1 }],
+    announced: ["abcdef01", { id: 1, replaces: [2], topics: ["pi/a/offline"], receipts: [3] }],
     "notification-log": [
       "abcdef01",
       {

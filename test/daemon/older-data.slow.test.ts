@@ -1,26 +1,16 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import {
-  chmodSync,
-  cpSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  statSync,
-  writeFileSync,
-} from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
 import { silentLog } from "#base/log";
 import { checkConfig } from "#config/check";
 import { completeConfig } from "#config/config";
 import { backUp } from "#daemon/backup/back-up";
-import { tables } from "#daemon/features";
 import { joinOffice } from "#daemon/join";
 import { openData } from "#daemon/open-data";
 import { EXAMPLE_KEY } from "#feature/fields";
 import { generateKeyPem } from "#trust/keys/identity";
-import { inRepository } from "../support/repository.ts";
 import {
   backUpStopped,
   order,
@@ -29,7 +19,7 @@ import {
   tempFolder,
 } from "./backup/backup-files.ts";
 
-const INSTRUCTIONS = /run it with 0\.8\.0 first.*#if-your-data-is-too-old/;
+const INSTRUCTIONS = /#if-your-data-is-too-old/;
 
 /** Returns the names, modes, modification times and contents of a folder and its files. */
 function snapshot(folder: string) {
@@ -39,18 +29,6 @@ function snapshot(folder: string) {
   });
 }
 
-/** Copies a saved data folder from `test/system/released`. */
-function copySaved(saved: string, data: string): void {
-  cpSync(inRepository(`test/system/released/${saved}`), data, { recursive: true });
-  for (const name of [".", ...readdirSync(data)]) chmodSync(join(data, name), 0o700);
-}
-
-/** Adds fields to a folder's membership file. */
-function editMembership(data: string, fields: object): void {
-  const path = join(data, "membership.json");
-  writeFileSync(path, JSON.stringify({ ...JSON.parse(readFileSync(path, "utf8")), ...fields }));
-}
-
 const OLDER_FOLDERS: Readonly<Record<string, (data: string) => void>> = {
   "has no format": (data) => {
     mkdirSync(data);
@@ -58,11 +36,6 @@ const OLDER_FOLDERS: Readonly<Record<string, (data: string) => void>> = {
     writeFileSync(join(data, "membership.json"), JSON.stringify(membership));
     writeFileSync(join(data, "identity.pem"), generateKeyPem());
     writeFileSync(join(data, "state.db"), "its entries");
-  },
-  "is from 0.7.0": (data) => copySaved("too-old", data),
-  "was rolled back from 0.8.0 to 0.7.0": (data) => {
-    copySaved("too-old", data);
-    editMembership(data, { checked: true });
   },
 };
 
@@ -103,32 +76,4 @@ test("a backup in an older format is refused, and nothing is restored", async (t
   const result = await restoreInto(join(folder, "old.backup"), join(folder, "data"));
   assert.match(result.ok ? "" : result.error, INSTRUCTIONS);
   assert.deepEqual(snapshot(folder), before);
-});
-
-test("a backup of data from 0.7.0 is refused, and nothing is restored", async (t) => {
-  const data = join(tempFolder(t), "data");
-  const backup = inRepository("test/system/released/too-old.backup");
-
-  const restored = await restoreInto(backup, data);
-  assert.match(restored.ok ? "" : restored.error, INSTRUCTIONS);
-  assert.ok(!readdirSync(data).includes("state.db"));
-});
-
-test("the tables that only 0.7.0 wrote are not taken for newer data", () => {
-  const names = tables.all.map(({ name }) => name);
-  for (const name of ["announced", "modes-converted"]) assert.ok(names.includes(name), name);
-});
-
-test("a folder from 0.8.0 is marked as checked, also for a rollback to 0.8.0", async (t) => {
-  const data = join(tempFolder(t), "data");
-  copySaved("fixtures/0.8.0-after-0.7.0", data);
-  const config = completeConfig({}, { env: {}, hostname: "hall", homedir: "" }, data);
-  const clock = { wallMs: () => 0, monotonicMs: () => 0 };
-
-  const opened = await openData(config, { clock, log: silentLog, signal: t.signal });
-  assert.ok(opened.ok);
-  opened.value.store.close();
-
-  const { checked, checkedFor } = JSON.parse(readFileSync(join(data, "membership.json"), "utf8"));
-  assert.deepEqual([checked, checkedFor], [true, "0.8.0"]);
 });

@@ -15,8 +15,15 @@ const CONVERTED = [
   "custom_pH_index: pH ()",
 ];
 
-function writeOldList(pi: MemoryPi): void {
+/** Lets a Pi store the list as version 0.8.0, and then updates it. */
+async function updateWithOldList(pi: MemoryPi): Promise<void> {
+  await pi.stop();
+  pi.version = "0.8.0";
+  await pi.start();
   settingsTable.set(pi.context, "office.measurements", { value: LIST });
+  await pi.stop();
+  pi.version = "0.9.0";
+  await pi.start();
 }
 
 function listMeasurements({ context }: MemoryPi): string[] {
@@ -31,13 +38,13 @@ test("a Pi that converts the list later undoes neither a rename nor a removal", 
   const hall = await office.add("hall", "hall");
   const heal = office.partition([lab], [hall]);
 
-  writeOldList(lab);
+  await updateWithOldList(lab);
   await office.run(SECOND_MS);
   assert.deepEqual(listMeasurements(lab), CONVERTED);
   await lab.setOffice({ measurements: { gas: { name: "Boiler gas" }, pH: null } });
   const edited = listMeasurements(lab);
 
-  writeOldList(hall);
+  await updateWithOldList(hall);
   await office.run(SECOND_MS);
   heal();
   await office.run(60 * SECOND_MS);

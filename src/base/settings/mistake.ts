@@ -105,8 +105,8 @@ export function reasonOfIssue(issue: BaseIssue<unknown>, allowed?: string): Mist
   return allowed === undefined ? found : { ...found, figures: { ...found.figures, allowed } };
 }
 
-/** Matches an ID such as `rule-x7k2`. */
-export const GENERATED_RULE_ID = /^rule-/;
+/** Matches an ID such as `rule-x7k2`, or such as `mybo81bj-m0r` from version 0.5.0. */
+export const GENERATED_RULE_ID = /^rule-|^[m-p][a-z\d]{7}-[a-z\d]{3}$/;
 
 /**
  * A `detail` is written to stand next to its field, so it only says "it" or "this key". Each row

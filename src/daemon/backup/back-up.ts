@@ -25,7 +25,7 @@ import { unusable } from "#mesh/store/check";
 import { STORE_FILE } from "#mesh/store/header";
 import { acquireLock } from "#mesh/store/lock";
 import { identityFromPem, KEY_FILE } from "#trust/keys/identity";
-import { checkDataVersion } from "../older-data/check.ts";
+import { checkDataFormat } from "#trust/members/membership-file";
 import {
   CONFIG_FILE,
   type FileOwner,
@@ -106,7 +106,7 @@ async function packNode(
   const { dataDir, path, name, version } = job;
   const id = readNodeId(dataDir);
   if (!id.ok) return id;
-  const format = checkDataVersion(dataDir);
+  const format = checkDataFormat(dataDir);
   if (!format.ok) return format;
 
   // If another process holds the lock, the node is running.

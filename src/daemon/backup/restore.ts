@@ -9,8 +9,7 @@ import { STORE_FILE } from "#mesh/store/header";
 import { acquireLock } from "#mesh/store/lock";
 import { identityFromPem, syncToDisk } from "#trust/keys/identity";
 import { makeFolder } from "#trust/keys/make-folder";
-import { readMembership } from "#trust/members/membership-file";
-import { checkDataVersion } from "../older-data/check.ts";
+import { checkDataFormat, readMembership } from "#trust/members/membership-file";
 import { type Archive, openArchive, readArchive } from "./archive.ts";
 import { asOwner, dataFilesIn, namesIn } from "./data-files.ts";
 import {
@@ -59,7 +58,7 @@ function restoreFrom(backup: Archive, dataDir: string, over: RestoreOver): Resul
   const manifest = readArchive(backup);
   if (!manifest.ok) return manifest;
 
-  const format = checkDataVersion(dataDir);
+  const format = checkDataFormat(dataDir);
   if (!format.ok) return format;
   const made = makeFolder(dataDir);
   if (!made.ok) return made;
@@ -106,9 +105,6 @@ function restoreFrom(backup: Archive, dataDir: string, over: RestoreOver): Resul
 function extract(backup: Archive, folder: string): Result<void> {
   const manifest = readArchive(backup, folder);
   if (!manifest.ok) return manifest;
-
-  const version = checkDataVersion(folder, "This backup");
-  if (!version.ok) return version;
 
   const keyPath = join(folder, "identity.pem");
   if (!existsSync(keyPath)) return err("The backup doesn't contain a private key.");

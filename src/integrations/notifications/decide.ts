@@ -342,7 +342,7 @@ function isAmong(filter: readonly string[], value: string): boolean {
 
 const isOpen = ({ endMs }: Episode) => endMs === undefined;
 const receiptOf = oncePer((row: EpisodeRow) => Number.parseInt(hashOf(identify(row)), 36));
-const listReceipts = (episodes: readonly Episode[]) =>
+export const listReceipts = (episodes: readonly Episode[]) =>
   episodes.flatMap(({ rows }) => rows.map(receiptOf));
 const listReceiptsOf = (items: readonly Item[], outbox: Outbox) =>
   listReceipts(items.flatMap(({ alert }) => outbox.get(alert.id) ?? []));

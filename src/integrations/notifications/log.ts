@@ -21,6 +21,9 @@ import type { Content } from "./notifier.ts";
 /** The space that we allow for encoding a firing alert, in addition to its ID. */
 const FIRING_OVERHEAD_BYTES = 14;
 
+/** The ID of an entry that was converted from an earlier version. Any other entry supersedes it. */
+export const FALLBACK_ENTRY_ID = 0;
+
 export type FiringAlert = LogRecord["firing"][number];
 
 /** The current entries of one job, combined. */
@@ -54,7 +57,9 @@ export interface Message {
 
 /** Returns the entries that haven't been superseded. There can be several after a partition. */
 export function selectCurrent(entries: readonly LogEntry[]): readonly LogEntry[] {
-  return entries.filter(({ id }) => !entries.some(({ replaces }) => replaces.includes(id)));
+  const written = entries.filter(({ id }) => id !== FALLBACK_ENTRY_ID);
+  if (written.length === 0) return entries;
+  return written.filter(({ id }) => !entries.some(({ replaces }) => replaces.includes(id)));
 }
 
 /** Reads a job's entries. A new address keeps the receipts, but hasn't heard of any firing alert. */

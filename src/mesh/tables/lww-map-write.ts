@@ -80,8 +80,8 @@ export const writeRecord = record({
   author: optional(nested(7, attributionRecord)),
   /** The removed node that made the original write. This is only set in a copy. */
   copyOf: optional(bytes(8, 32, 32)),
-  /** The row's edits as JSON, or `WHOLE_ROW`. */
-  edits: text(9, VALUE_BYTES_MAX),
+  /** The row's edits as JSON, or `WHOLE_ROW`. The writes of version 0.5.0 lack this field. */
+  edits: optional(text(9, VALUE_BYTES_MAX)),
   /** If the row has a set, these are the latest additions and removals of its items. */
   itemChanges: itemChanges(10),
 });
@@ -93,6 +93,8 @@ export interface StoredWrite extends Replacing<string | undefined> {
   readonly author: Attribution | undefined;
   readonly edits: readonly Edit[];
   readonly itemChanges: readonly ItemChange[];
+  /** Marks a write of version 0.5.0, in which a deletion lost to a concurrent value. */
+  readonly isFormer?: true;
 }
 
 /** Reads the write in an entry. Returns undefined if the entry is deleted or malformed. */
@@ -117,6 +119,7 @@ export function decodeWrite(
   };
   // `editRow` builds the single edit which says that this write set all fields.
   if (edits === WHOLE_ROW) return { ...write, edits: editRow(write) };
+  if (edits === undefined) return { ...write, edits: editRow(write), isFormer: true };
 
   const parsed = v.safeParse(editsSchema, parseJson(edits));
   return parsed.success ? { ...write, edits: parsed.output } : undefined;
@@ -142,6 +145,7 @@ export function encodeWrite(write: StoredWrite): Uint8Array {
   } = write;
   const copyOf = origin === by ? undefined : keyOfNodeId(origin);
   const fields = { ...stamp, version, seen, below, json, author, itemChanges };
+  if (write.isFormer) return writeRecord.encode({ ...fields, copyOf });
 
   const editsJson = JSON.stringify(edits);
   const size =

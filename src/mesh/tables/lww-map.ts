@@ -62,8 +62,14 @@ import {
   type WriteContext,
 } from "./table.ts";
 
-/** Among concurrent writes, the higher priority wins, so a deletion beats a value. */
-const PRIORITY = { value: 1, deletion: 2 };
+/**
+ * Among concurrent writes, the higher priority wins, so a deletion beats a value. A deletion from
+ * version 0.5.0 still loses as it did then, or an update would remove a device that is in use.
+ */
+const PRIORITY = { formerDeletion: 0, value: 1, deletion: 2 };
+
+/** The time of the edits that `setFallback` makes, which is earlier than that of any other edit. */
+export const FALLBACK_WALL_MS = 0;
 
 /** A valid key with its new value. The value is undefined in a deletion. */
 export interface Written<K, V> {
@@ -312,25 +318,29 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
     author?: Attribution,
     defaults?: unknown,
   ): Result<void, WriteRefusal> {
-    const { mesh, replica, clock, self } = context;
-    const entryKey = this.entryKey(key);
-    const json = value === undefined ? undefined : JSON.stringify(value);
-    const valid = this.parse(entryKey, json);
-    if (!valid.ok) return valid;
+    return this.store(context, { key, value }, defaults, () => {
+      const stamp = context.replica.tick(context.clock.wallMs());
+      return { author, stamp, editStamp: stamp };
+    });
+  }
 
-    // This node may also have written the key before it restarted, in an entry that we have only
-    // just received from other nodes. Take over such entries first.
-    mesh.mergeFormerIncarnation();
-    const known = this.entriesOf(replica, entryKey).flatMap((entry) => decodeWrite(entry) ?? []);
-    const stamp = replica.tick(clock.wallMs());
-    const write = { ...replacing(known), origin: self, by: self, stamp, author, value: json };
-
-    const before = this.refreshOutcomes(replica).get(entryKey);
-    const edits = this.listEdits(before, valid.value, write, defaults);
-    const items = this.itemsOf(key, before?.winner.value ?? defaults);
-    const itemChanges = changeItems(before?.writes ?? [], items, this.itemsOf(key, value), write);
-    const encoded = this.encode(entryKey, { ...write, itemChanges }, edits);
-    return this.write(context, key, encoded, "durable");
+  /**
+   * Stores a value that no person chose, such as one that was converted from an earlier version. It
+   * loses to any concurrent change, and isn't listed in `conflicts` when it does. The row shows the
+   * author and the time of `source`, which is the row that was converted.
+   */
+  setFallback(
+    context: WriteContext,
+    { key, value }: Written<K, V>,
+    source?: Pick<LwwMapWrite<K, V>, "author" | "wallMs">,
+    defaults?: unknown,
+  ): Result<void, WriteRefusal> {
+    return this.store(context, { key, value }, defaults, () => ({
+      author: source?.author,
+      stamp: { wallMs: source?.wallMs ?? FALLBACK_WALL_MS, counter: 0 },
+      // Of two fallbacks, the one that was converted from the later row wins.
+      editStamp: { wallMs: FALLBACK_WALL_MS, counter: source?.wallMs ?? 0 },
+    }));
   }
 
   /** Returns the writes to private keys in all Pis' entries, including replaced writes. */
@@ -465,6 +475,34 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
     }
   }
 
+  /** Stores a write. `attribute` is called once this Pi has taken over its earlier entries. */
+  private store(
+    context: WriteContext,
+    { key, value }: Written<K, V>,
+    defaults: unknown,
+    attribute: () => Pick<StoredWrite, "author" | "stamp"> & { editStamp: Edit["stamp"] },
+  ): Result<void, WriteRefusal> {
+    const { mesh, replica, self } = context;
+    const entryKey = this.entryKey(key);
+    const json = value === undefined ? undefined : JSON.stringify(value);
+    const valid = this.parse(entryKey, json);
+    if (!valid.ok) return valid;
+
+    // This node may also have written the key before it restarted, in an entry that we have only
+    // just received from other nodes. Take over such entries first.
+    mesh.mergeFormerIncarnation();
+    const known = this.entriesOf(replica, entryKey).flatMap((entry) => decodeWrite(entry) ?? []);
+    const { author, stamp, editStamp } = attribute();
+    const write = { ...replacing(known), origin: self, by: self, stamp, author, value: json };
+
+    const before = this.refreshOutcomes(replica).get(entryKey);
+    const edits = this.listEdits(before, valid.value, { ...write, stamp: editStamp }, defaults);
+    const items = this.itemsOf(key, before?.winner.value ?? defaults);
+    const itemChanges = changeItems(before?.writes ?? [], items, this.itemsOf(key, value), write);
+    const encoded = this.encode(entryKey, { ...write, itemChanges }, edits);
+    return this.write(context, key, encoded, "durable");
+  }
+
   /** Returns the edits for a new write, which follows the merged state `before`. */
   private listEdits(
     before: MergeOutcome<K, V> | undefined,
@@ -491,6 +529,11 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
 
   private deletes(value: V | undefined): boolean {
     return value === undefined || this.declaration.isDeletion?.(value) === true;
+  }
+
+  private priorityOf({ isFormer, publicWrite: { value } }: ValidWrite<K, V>): number {
+    if (isFormer) return value === undefined ? PRIORITY.formerDeletion : PRIORITY.value;
+    return this.deletes(value) ? PRIORITY.deletion : PRIORITY.value;
   }
 
   /** Returns the JSON of each item of the set in a value, or an empty list if it has no set. */
@@ -531,7 +574,7 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
         ...write,
         value: write.publicWrite.value,
         // A deletion keeps its priority, even if it has received the additions of other writes.
-        priority: PRIORITY[this.deletes(writes[index]?.publicWrite.value) ? "deletion" : "value"],
+        priority: this.priorityOf(writes[index] ?? write),
       })),
     );
     const [first, ...others] = ranked;
@@ -560,7 +603,7 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
     const isRowDeleted = this.deletes(merged.value);
     return merged.edits.flatMap((edit) => {
       const { path, lost } = edit;
-      if (lost === undefined) return [];
+      if (lost === undefined || edit.stamp.wallMs === FALLBACK_WALL_MS) return [];
 
       // Two deletions of a row agree, even if they mark it with different values.
       const isAlsoDeletion = path.length === 0 && lost.value && this.deletes(lost.value as V);

@@ -2,7 +2,7 @@
 // which an alert was firing.
 
 import * as v from "valibot";
-import { nested, oneOf, optional, record, text, uint } from "#base/bytes/tlv";
+import { mapped, nested, oneOf, optional, record, text, uint } from "#base/bytes/tlv";
 import type { NodeId } from "#base/id";
 import { SEVERITIES } from "#base/problems/order";
 import { SUBJECT_KINDS } from "#base/problems/problem-types";
@@ -14,6 +14,7 @@ import { lwwMap } from "#mesh/tables/lww-map";
 import { nodeIdField, singleWriterTable } from "#mesh/tables/single-writer-table";
 import type { ToWrite } from "#mesh/tables/table";
 import { declareFaultRecord } from "../nodes/fault-record.ts";
+import { currentAlertId } from "./history/former-types.ts";
 import { silenceNote } from "./schemas.ts";
 
 /** Each Pi stores its episodes under reusable keys from 0 to 799, which are called slots. */
@@ -24,7 +25,7 @@ export const NAME_BYTES_MAX = 300;
 
 /** A binary record. Each field's first argument is its field number, as in Protocol Buffers. */
 const episodeRecord = record({
-  id: text(1, ID_BYTES_MAX),
+  id: mapped(text(1, ID_BYTES_MAX), (id: string) => id, currentAlertId),
   fault: nested(2, declareFaultRecord(FIGURES_MAX)),
   severity: oneOf(3, SEVERITIES),
   subjectKind: oneOf(4, SUBJECT_KINDS),

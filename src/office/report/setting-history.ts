@@ -69,9 +69,11 @@ const SCHEMAS = {
      */
     homes: v.record(v.string(), v.string()),
     /** The setting `counts_for_room` of each device that has it. */
-    counting: v.record(v.string(), countingSchema),
-    /** The source of the people count. */
-    countedAt: v.picklist(["doors", "room"]),
+    counting: v.optional(v.record(v.string(), countingSchema)),
+    /** The source of the people count. Version 0.5.0 didn't record this. */
+    countedAt: v.optional(v.picklist(["doors", "room"])),
+    /** The one sensor that was chosen for each kind. Only version 0.5.0 recorded this. */
+    chosen: v.optional(v.record(v.string(), v.object({ sensor: v.string() }))),
   }),
 };
 
@@ -280,11 +282,14 @@ export class Terms {
 
 /** Rebuilds the rule by which a room combined its sensors of one kind, from the recorded term. */
 export function ruleFrom(term: TermValue<"sensors">, kind: Kind): RoomRule {
-  const { nodes, counting } = term;
+  const { nodes, counting, chosen } = term;
   const homes = new Map(Object.entries(term.homes as Record<string, NodeId>));
+  const chosenSensor = chosen?.[kind]?.sensor;
   return {
     nodes: nodes as NodeId[],
-    counts: (sensor) => countsForRoom(counting[deviceOfSensor(sensor)], sensor, kind),
+    counts: (sensor) =>
+      (chosenSensor === undefined || chosenSensor === sensor) &&
+      countsForRoom(counting?.[deviceOfSensor(sensor)], sensor, kind),
     homeOf: (sensor) => homes.get(deviceOfSensor(sensor)),
   };
 }

@@ -13,7 +13,7 @@ const FILE = "membership.json";
 /** The format version of the whole data folder. */
 const FORMAT = 2;
 /** The oldest version whose data this version can open. */
-export const OLDEST_VERSION = "0.8.0";
+const OLDEST_VERSION = "0.5.0";
 const schema = v.object({
   format: v.literal(FORMAT),
   mesh: v.string(),
@@ -21,9 +21,6 @@ const schema = v.object({
   contacts: v.optional(v.array(v.string()), []),
   // `install.sh` looks for this key too.
   removed: v.optional(v.literal(true)),
-  // This is the `OLDEST_VERSION` that the folder was checked against. The flag `checked` of version
-  // 0.8.0 can't replace it, because that flag survives a rollback to 0.7.0.
-  checkedFor: v.optional(v.string()),
 });
 
 /** A node's stored membership, which consists of the office's id and the node's credential. */
@@ -35,8 +32,6 @@ export interface Membership {
   readonly contacts: readonly string[];
   /** Set once the node has learnt that it was removed from the office. */
   readonly removed?: true;
-  /** Set once the folder was found to be recent enough for this version. */
-  readonly checked?: true;
 }
 
 export function membershipPath(dataDir: string): string {
@@ -82,15 +77,9 @@ export function readMembership(dataDir: string): Result<Membership | undefined> 
       );
     }
 
-    const { contacts, removed, checkedFor } = parsed.output;
+    const { contacts, removed } = parsed.output;
     const credential = new Uint8Array(Buffer.from(parsed.output.credential, "base64"));
-    return ok({
-      mesh,
-      credential,
-      contacts,
-      ...(removed && { removed }),
-      ...(checkedFor === OLDEST_VERSION && { checked: true }),
-    });
+    return ok({ mesh, credential, contacts, ...(removed && { removed }) });
   } catch (error) {
     return err(`Can't read ${path}: ${(error as Error).message}`);
   }
@@ -104,15 +93,9 @@ export function isMarkedAsRemoved(dataDir: string): boolean {
 
 /** Saves a membership, readable only by this user. Throws if it can't be written. */
 export function writeMembership(dataDir: string, membership: Membership): void {
-  const { mesh, contacts, removed, checked } = membership;
+  const { mesh, contacts, removed } = membership;
   const credential = Buffer.from(membership.credential).toString("base64");
-  const checkedFor = checked && OLDEST_VERSION;
-
-  // Version 0.8.0 reads `checked` after a rollback.
-  const text = JSON.stringify(
-    { format: FORMAT, mesh, credential, contacts, removed, checked, checkedFor },
-    undefined,
-    2,
-  );
+  const stored = { format: FORMAT, mesh, credential, contacts, removed };
+  const text = JSON.stringify(stored, undefined, 2);
   writeSecret(membershipPath(dataDir), `${text}\n`);
 }

@@ -292,10 +292,15 @@ async function listImports(cli: Cli, filters: Filters): Promise<void> {
     );
   }
 
+  const t = textsIn("en", "import");
   cli.stdout(
     cli.table(imports, [
       { title: "ID", cell: ({ id }) => id },
-      { title: "NAME", cell: ({ name }) => name },
+      {
+        title: "NAME",
+        // An import without a file holds late readings, which a logger sent after an outage.
+        cell: ({ source, name }) => (source === "file" ? name : t("late", { name })),
+      },
       { title: "READINGS", cell: ({ readings }) => String(readings) },
       { title: "FROM", cell: ({ from }) => localTime(from, zone), dropRank: 1 },
       { title: "TO", cell: ({ to }) => localTime(to, zone), dropRank: 2 },

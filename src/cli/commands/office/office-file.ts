@@ -15,6 +15,7 @@ import {
 } from "#config/check";
 import { readFile } from "#config/load";
 import { officeFileSchema } from "#config/office-schema";
+import { keysAsWritten, withCurrentKeys } from "#config/renamed-keys";
 import { deviceSchema } from "#firmware-bridge/catalogue";
 import { type ImportedChange, importResultSchema } from "#office/office-file/schemas";
 import type { Cli } from "../../cli.ts";
@@ -69,7 +70,10 @@ export function withLineNumbers(file: YamlFile, error: unknown): unknown {
   const { errors, message } = error;
   const placed = errors.map(({ place, detail }) => ({
     // When settings are patched, the Pi puts "setting" in front of the keys in an error's path.
-    keys: place[0] === "setting" && place.length > 1 ? place.slice(1) : place,
+    keys: keysAsWritten(
+      file.value,
+      place[0] === "setting" && place.length > 1 ? place.slice(1) : place,
+    ),
     message: detail,
   }));
   return fileError(file, placed.length > 0 ? placed : [{ keys: [], message }]);
@@ -126,7 +130,7 @@ function removeBlankKeys(file: YamlFile, values: Values): ConfigMistake[] {
  */
 function findMistakenKeys(values: Values): string[] {
   // Checking removes the unknown keys, so it must work on a copy.
-  const copy = structuredClone(values);
+  const copy = withCurrentKeys(values);
   const listUnknown = (mistakes: readonly ConfigMistake[]) =>
     mistakes.filter(({ isUnknownKey }) => isUnknownKey).map(({ keys }) => keys.join("."));
 

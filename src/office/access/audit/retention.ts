@@ -4,6 +4,7 @@
 import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
 import type { Millis } from "#base/time/time";
+import { isAuthenticated } from "#feature/author";
 import { compareTexts } from "#mesh/protocol/crdt/lattice";
 import type { Attribution } from "#mesh/protocol/crdt/remove-wins-map";
 
@@ -24,7 +25,19 @@ export const AUDIT_LIMITS = {
   routine: 150,
 };
 
-export type AuditCategory = keyof typeof AUDIT_LIMITS;
+/**
+ * The categories of version 0.5.0. They are "closed" because they get no new events, so the events
+ * from before an upgrade aren't pushed out of the log.
+ */
+export const CLOSED_CATEGORIES = ["administrators", "others"] as const;
+type ClosedCategory = (typeof CLOSED_CATEGORIES)[number];
+export type AuditCategory = keyof typeof AUDIT_LIMITS | ClosedCategory;
+
+/**
+ * The limit for a closed category. As in version 0.5.0, it applies separately to the events of
+ * authenticated authors and to those of everyone else.
+ */
+export const NEWEST_MAX = 500;
 
 /** A large event counts as several: one more for every 400 characters of its old and new values. */
 const VALUE_LENGTH_PER_EVENT = 400;
@@ -35,7 +48,7 @@ export interface AuditEvent {
   readonly category: AuditCategory;
   /** The entry key of what was changed, or `action/NAME` for an action. */
   readonly key: string;
-  /** In Unix milliseconds. It doesn't decide which events are kept. */
+  /** In Unix milliseconds. It only decides what is kept in the closed categories. */
   readonly wallMs: Millis;
   readonly author: Attribution;
   /** The IP address that the request came from. */
@@ -73,7 +86,7 @@ export function selectRetained<E extends RecordedEvent>(events: readonly E[]): E
   const distinct = new Map(newestFirst.map((event) => [identifyEvent(event), event]));
 
   return [...groupBy(distinct.values(), ({ category }) => category)].flatMap(([category, all]) =>
-    shareFairly(all, AUDIT_LIMITS[category]),
+    isClosed(category) ? selectNewest(all) : shareFairly(all, AUDIT_LIMITS[category]),
   );
 }
 
@@ -81,6 +94,21 @@ export function selectRetained<E extends RecordedEvent>(events: readonly E[]): E
 function copiesFirst(left: RecordedEvent, right: RecordedEvent): number {
   const rankOf = ({ holder, pi }: RecordedEvent) => (holder === pi ? 1 : 0);
   return rankOf(left) - rankOf(right);
+}
+
+function isClosed(category: AuditCategory): category is ClosedCategory {
+  return CLOSED_CATEGORIES.some((closed) => closed === category);
+}
+
+/** Selects events that have no Lamport clock by their time, in the same way as version 0.5.0. */
+export function selectNewest<E extends Pick<RecordedEvent, "wallMs" | "pi" | "author">>(
+  events: readonly E[],
+): E[] {
+  const newestFirst = events.toSorted(
+    (left, right) => right.wallMs - left.wallMs || compareTexts(left.pi, right.pi),
+  );
+  const groups = groupBy(newestFirst, ({ author }) => isAuthenticated(author));
+  return [...groups.values()].flatMap((group) => group.slice(0, NEWEST_MAX));
 }
 
 /**

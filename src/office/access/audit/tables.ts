@@ -20,7 +20,9 @@ import { nodeName } from "../../nodes/node-views.ts";
 import {
   AUDIT_LIMITS,
   type AuditCategory,
+  CLOSED_CATEGORIES,
   identifyEvent,
+  NEWEST_MAX,
   type RecordedEvent,
   selectRetained,
 } from "./retention.ts";
@@ -29,8 +31,13 @@ import {
 export const AUDIT_VALUE_BYTES_MAX = 3_072;
 export const ADDRESS_BYTES_MAX = 64;
 const PI_NAME_BYTES_MAX = 256;
+/**
+ * The size of a "closed" category, which dates from version 0.5.0 and gets no new events. It has
+ * two groups of up to `NEWEST_MAX` events: by authenticated authors and by others.
+ */
+const CLOSED_CATEGORY_LIMIT = 2 * NEWEST_MAX;
 /** The number of slots per category. One Pi has enough to hold the largest category alone. */
-const SLOTS = Math.max(...Object.values(AUDIT_LIMITS));
+const SLOTS = Math.max(...Object.values(AUDIT_LIMITS), CLOSED_CATEGORY_LIMIT);
 /** When all Pis learn of a removal at once, they make about this many copies together. */
 const COPIES_MAX = 1_000;
 /** However long the log is, at least this many Pis copy it. */
@@ -44,7 +51,7 @@ const COPYING_PIS_MIN = 2;
 export const auditTable = singleWriterTable({
   name: "audit",
   key: keyOfParts({
-    category: wordKey(Object.keys(AUDIT_LIMITS) as AuditCategory[]),
+    category: wordKey([...Object.keys(AUDIT_LIMITS), ...CLOSED_CATEGORIES] as AuditCategory[]),
     slot: numberKey(SLOTS - 1),
   }),
   record: record({

@@ -60,14 +60,27 @@ export const AUDIT_EVENTS: Readonly<Record<string, AuditEventText>> = {
   action,
 
   "history-import"({ deleted, newFields, oldFields }, words) {
-    const { name } = deleted ? oldFields : newFields;
-    return words.say(deleted ? "history-import-undone" : "history-import", { name: textOf(name) });
+    const { name, digest } = deleted ? oldFields : newFields;
+    if (!deleted) return words.say("history-import", { name: textOf(name) });
+    // Only uploaded files have a digest, so only they are named.
+    return words.say("history-import-undone", { name: digest ? textOf(name) : undefined });
   },
 
   switch({ id, part, newFields: { state, forMs } }, words) {
     const span = typeof forMs === "number" ? spanText(forMs) : undefined;
     const name = state === "on" || state === "off" ? (`switch-${state}` as const) : "switch-auto";
     return words.say(name, { device: words.device(part), room: words.reader.room(id), span });
+  },
+  // The log can still contain these events from version 0.5.0.
+  "chosen-sensor"({ id, part, deleted, value, before }, words) {
+    // The key of a sensor is `DEVICE` or `DEVICE.PART`.
+    const sensor = (key: unknown) => textOf(key) && words.device(String(key).split(".")[0] ?? "");
+    return words.say(deleted ? "sensor-reset" : "sensor", {
+      room: words.reader.room(id),
+      kind: words.kind(part),
+      from: sensor(before),
+      to: sensor(value),
+    });
   },
   plan: ({ id, deleted }, words) =>
     words.say(deleted ? "plan-removed" : "plan", { room: words.reader.room(id) }),

@@ -13,6 +13,7 @@ import { compareTexts } from "#mesh/protocol/crdt/lattice";
 import { ofTables } from "#mesh/tables/cached";
 import { faultOfRecord } from "../../nodes/fault-record.ts";
 import { type EpisodeRecord, episodeTable } from "../tables.ts";
+import { currentFault } from "./former-types.ts";
 
 /** How many resolved alerts are kept. Warnings can't push critical alerts out of the history. */
 export const HISTORY_MAX: Readonly<Record<Severity, number>> = {
@@ -145,5 +146,5 @@ const readAlert = oncePer((episode: EpisodeRecord): Problem | undefined => {
   const { id, subjectKind, subjectId, subjectName, room, severity } = episode;
   const fault = faultOfRecord(episode.fault, [subjectKind]);
   const subject = { kind: subjectKind, id: subjectId, name: subjectName };
-  return fault && { ...problemOf(fault, { subject, room, severity }), id, cause: id };
+  return fault && { ...problemOf(currentFault(fault), { subject, room, severity }), id, cause: id };
 });

@@ -74,7 +74,8 @@ export class Imports {
       const own = series.filter(({ importId }) => importId === id);
       return {
         id,
-        source: "file",
+        // Only uploaded files have a digest.
+        source: value.digest === undefined ? "late-readings" : "file",
         name: value.name,
         created_at: instant(value.createdMs),
         readings: value.readings,

@@ -80,12 +80,17 @@ export class ImportUpload {
       throw new Refused(409, refusal("upload-lost"));
     }
 
-    // An earlier import of the same file makes this one unnecessary, unless it lacks blocks
-    // because its Pi failed before others had a copy. The new import then replaces it.
+    // An earlier import of the same file makes this one unnecessary, with two exceptions. It may
+    // lack blocks, because its Pi failed before others had a copy. Or it may have skipped more
+    // readings as too old, because version 0.6.0 limited their age. In both cases, the new import
+    // replaces it.
     const earlier = importTable
       .rows(context.replica)
       .filter(({ value }) => value.digest === digest);
-    const complete = earlier.find(({ key, value }) => store.file.countBlocks(key) >= value.blocks);
+    const complete = earlier.find(
+      ({ key, value }) =>
+        store.file.countBlocks(key) >= value.blocks && value.readings >= row.readings,
+    );
     if (complete !== undefined) {
       store.discard(id);
       return { outcome: "already-imported", id: complete.key };

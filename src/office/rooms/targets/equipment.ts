@@ -6,6 +6,7 @@ import type { ThermostatMode } from "#config/shared/thermostat-modes";
 import { isAirConditioner } from "#firmware-bridge/actuators/catalogue";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { ofTables } from "#mesh/tables/cached";
+import { FALLBACK_WALL_MS } from "#mesh/tables/lww-map";
 import {
   type ActuatorDevice,
   DEVICE_SOURCES,
@@ -37,7 +38,10 @@ export function roomsOf(replica: Replica, { config, room, pi }: ActuatorDevice):
 export function lastModeChoice(replica: Replica, device: ActuatorDevice) {
   const { kind } = device.config;
   const rooms = kind === "heating" || kind === "cooling" ? roomsOf(replica, device) : [];
-  const rows = rooms.flatMap((room) => thermostatTable.row(replica, { room, field: "mode" }) ?? []);
+  const rows = rooms
+    .flatMap((room) => thermostatTable.row(replica, { room, field: "mode" }) ?? [])
+    // A fallback is a mode that an upgrade has stored, so no person chose it.
+    .filter(({ wallMs }) => wallMs !== FALLBACK_WALL_MS);
   if (rows.length === 0) return { id: "", isOff: false };
 
   const isOff = rows.length === rooms.length && rows.every(({ value }) => value === "off");

@@ -43,7 +43,7 @@ export function changesToDeleteUnusedModes(changes: readonly Change[], replica: 
 }
 
 /** Returns the heaters and coolers that each room will have once these changes are stored. */
-function predictEquipment(
+export function predictEquipment(
   changes: readonly Change[],
   replica: Replica,
 ): ReadonlyMap<string, Equipment> {

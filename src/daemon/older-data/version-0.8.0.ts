@@ -7,12 +7,10 @@ import { mappingOf, type Values, withValue } from "#base/settings/values";
 import type { FeatureContext } from "#feature/feature";
 import { newCustomKind } from "#office/settings/measurement-keys";
 import { RETIRED_SETTING, settingsTable } from "#office/settings/tables";
+import type { Writes } from "./step.ts";
 
-/**
- * Stores each listed measurement that has no setting yet. The list itself stays, because Pis with
- * version 0.8.0 still read it, and can add to it.
- */
-export function convertMeasurements(context: FeatureContext): void {
+/** Stores each listed measurement that has no setting yet. The list stays, for a rollback. */
+export function* convertMeasurements(context: FeatureContext): Writes {
   const list = settingsTable.get(context.replica, RETIRED_SETTING)?.value;
   for (const [kind, value] of Object.entries(readList(list))) {
     const key = `measurements.${kind}`;
@@ -21,7 +19,7 @@ export function convertMeasurements(context: FeatureContext): void {
 
     // With its value as the defaults, this write edits no field. It therefore can't undo a rename
     // or a removal that this Pi hasn't heard of yet.
-    settingsTable.set(context, key, { value }, undefined, { value });
+    yield settingsTable.set(context, key, { value }, undefined, { value });
   }
 }
 
