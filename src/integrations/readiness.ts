@@ -46,13 +46,11 @@ export class Readiness {
 
     if (records.isClone || nowMs - this.startedMs < START_MS) return false;
 
-    // A node that is away from the office, such as a laptop in a café, can still reach Slack. It
-    // must not report that all Pis are offline.
-    const hasOtherNodes = records.known > 1;
-    if (hasOtherNodes && services.networks.isAway()) {
-      return this.hasNeighbour();
-    }
+    // A node that is away from the office, such as a laptop in a café, must not report that all Pis
+    // and devices are offline. The address of the office's broker may also be a stranger's there.
+    if (services.networks.isAway()) return this.hasNeighbour();
 
+    const hasOtherNodes = records.known > 1;
     if (!hasOtherNodes || nowMs - this.startedMs >= ALONE_MS) return true;
     return this.connectedMs !== undefined && nowMs - this.connectedMs >= CONNECTED_MS;
   }

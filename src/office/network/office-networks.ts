@@ -130,9 +130,9 @@ export class OfficeNetworks implements Service {
   }
 
   /**
-   * Whether this node has left the rest of its office, which means that it is in none of the
-   * office's networks and can't reach any other node. Having no network at all counts too, because
-   * the next one may be outside the office.
+   * Whether this node has left its office, which means that it is in none of the office's networks
+   * and can't reach any other node. Having no network at all counts too, because the next one may be
+   * outside the office.
    */
   hasLeft(): boolean {
     if (this.context.config.isInstalled || this.homes === undefined) return false;
@@ -140,10 +140,7 @@ export class OfficeNetworks implements Service {
 
     const { replica, self, clock } = this.context;
     const otherNodeCount = [...replica.origins()].filter(({ origin }) => origin !== self).length;
-    return (
-      otherNodeCount > 0 &&
-      unreachedNodes(replica, self, clock.monotonicMs()).length >= otherNodeCount
-    );
+    return unreachedNodes(replica, self, clock.monotonicMs()).length >= otherNodeCount;
   }
 
   /** A link-local address could be in any connected network, so all must be the office's. */

@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { Readiness } from "#integrations/readiness";
 import { networkFeature } from "#office/network/feature";
+import { nodesFeature } from "#office/nodes/feature";
 import { FakeLan } from "../../support/fakes/lan.ts";
 import type { MemoryPi } from "../../support/memory-office.ts";
 import { hostsOf, macOf, ScanningOffice } from "./scanning-office.ts";
@@ -115,6 +117,44 @@ test("a laptop leaves the office's devices alone in a café, and on its way ther
 
   move(laptop, lan);
   assert.deepEqual(await requestsDuring(2 * MINUTE_MS), [true, true]);
+});
+
+test("an office on one laptop leaves its plug's and its broker's addresses alone in a café", async (t) => {
+  const office = new ScanningOffice(t);
+  const { memory } = office;
+  const lan = office.addLan(OFFICE);
+  const laptop = await memory.add("laptop", "laptop");
+  laptop.machine.join(lan, LAPTOP_MAC, addressIn(lan, 50));
+  const address = addressIn(lan, 90);
+  const plug = memory.addPlug(address, "tasmota");
+  const fan = { platform: "tasmota", name: "Fan", kind: "ventilation", address };
+  await laptop.call("PUT /v1/devices/fan", fan);
+  const board = { id: "board", name: "Board", platform: "mqtt_sensor", topic: "lab/board" };
+  await laptop.addDevices({ sensors: [board] });
+
+  const { clock } = laptop.context;
+  const readiness = new Readiness({
+    clock,
+    records: { isClone: false, known: 1 },
+    services: { status: laptop.use(nodesFeature).status, networks: networksOf(laptop) },
+  });
+  const findContacts = async () => {
+    await memory.run(10 * SECOND_MS);
+    plug.requests.length = 0;
+    await memory.run(2 * MINUTE_MS);
+    return {
+      plug: plug.requests.length > 0,
+      broker: memory.broker.clients.length > 0,
+      integrations: readiness.isReady(),
+    };
+  };
+  assert.deepEqual(await findContacts(), { plug: true, broker: true, integrations: true });
+
+  move(laptop, office.addLan(OFFICE));
+  assert.deepEqual(await findContacts(), { plug: false, broker: false, integrations: false });
+
+  move(laptop, lan);
+  assert.deepEqual(await findContacts(), { plug: true, broker: true, integrations: true });
 });
 
 test("the office network follows an installed Pi to a new router, and the old one is forgotten", async (t) => {
