@@ -30,8 +30,6 @@ const FILLED_MAX = 0.5;
 
 type RefusalRow = ReturnType<typeof refusedValueTable.rows>[number];
 
-const subjectOf = ({ key, value }: RefusalRow) => value.subject ?? key;
-
 /** Publishes a refusal, unless one of the same device and kind has just been published. */
 export function noteRefusal(context: NodeContext, { sensor, kind, reason }: Refusal): void {
   const id = deviceOfSensor(sensor);
@@ -49,7 +47,7 @@ function chooseSlot({ replica, self, clock }: NodeContext, subject: string): str
   const rows = refusedValueTable.rowsIn(state);
   const keyIfDue = (row: RefusalRow | undefined) =>
     row && clock.monotonicMs() - row.heardMs >= REWRITE_MS ? row.key : undefined;
-  const own = rows.find((row) => subjectOf(row) === subject);
+  const own = rows.find((row) => row.value.subject === subject);
   if (own !== undefined) return keyIfDue(own);
 
   const taken = new Set(rows.map(({ key }) => key));
@@ -63,7 +61,7 @@ function chooseSlot({ replica, self, clock }: NodeContext, subject: string): str
 export function dropRefusals(context: NodeContext, closedId?: string): void {
   for (const row of refusedValueTable.rowsIn(context.replica.state(context.self))) {
     const isOld = context.clock.monotonicMs() - row.heardMs > SHOWN_MS;
-    const isClosed = deviceOfSensor(subjectOf(row)) === closedId;
+    const isClosed = deviceOfSensor(row.value.subject) === closedId;
     if (isOld || isClosed) refusedValueTable.delete(context, row.key);
   }
 }
@@ -73,8 +71,8 @@ const latestRows = ofTables([refusedValueTable], (replica) => {
   const rows = [...refusedValueTable.rows(replica)];
   rows.sort((left, right) => left.entry.stamp.wallMs - right.entry.stamp.wallMs);
 
-  const latest = new Map(rows.map((row) => [subjectOf(row), row]));
-  return groupBy([...latest.values()], (row) => deviceOfSensor(subjectOf(row)));
+  const latest = new Map(rows.map((row) => [row.value.subject, row]));
+  return groupBy([...latest.values()], (row) => deviceOfSensor(row.value.subject));
 });
 
 /** Adds a device's latest refusal of each kind. They quote its messages, so they aren't public. */
@@ -82,7 +80,7 @@ export function addRefusals(replica: Replica, device: DeviceDocument): DeviceDoc
   const rows = latestRows(replica).get(device.id);
   const refused = rows?.map((row) => {
     const { text, diagnosis } = row.value;
-    const kind = subjectOf(row).slice(device.id.length + 1);
+    const kind = row.value.subject.slice(device.id.length + 1);
     const at = instant(row.entry.stamp.wallMs);
     return { ...(isKind(kind) && { kind }), at, reason: text, ...(diagnosis && { diagnosis }) };
   });
