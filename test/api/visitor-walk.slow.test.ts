@@ -188,3 +188,40 @@ test("hiding people during setup also closes the live sockets that are open", as
   assert.deepEqual([access.visitors, access.hides_people], ["view", true]);
   assert.match(String(await closed), /your access has changed/);
 });
+
+test("only administrators and its owner learn whose address a phone has", async (context) => {
+  const pi = await plantOffice(context);
+  await pi.call(`PUT /v1/network/${PHONE.mac}`, { name: `Phone of ${PHONE.owner}` });
+  const token = await pi.createToken({ name: "Script", role: "use" });
+
+  // A response links the two if one of its objects has both, or if it answers a question about one
+  // with the other.
+  const mentions = (text: string, words: readonly string[]) =>
+    words.some((word) => text.toLowerCase().includes(word.toLowerCase()));
+  const addresses = [PHONE.mac, PHONE.ip];
+  const findLinks = (exchanges: readonly Exchange[]) =>
+    exchanges.flatMap(({ sent, received }) => {
+      const parts = received.split(/\},\{|\}\],"/).map((part) => `${sent} ${part}`);
+      const isLink = (part: string) => mentions(part, [PHONE.owner]) && mentions(part, addresses);
+      return parts.some(isLink) ? [sent] : [];
+    });
+
+  assert.deepEqual(findLinks(await walk(context, pi, READS)), []);
+  assert.deepEqual(findLinks(await walk(context, pi, READS, headersOf(token))), []);
+
+  const question = `GET /v1/ask?q=ip+of+${PHONE.owner}'s+phone`;
+  const readAnswer = async () =>
+    (await pi.call<{ answer: string }>(question, undefined, {})).answer;
+  assert.match(await readAnswer(), /only administrators and the owner/);
+
+  const remove = (mac: string) =>
+    pi.call(`DELETE /v1/people/${PHONE.owner}/hosts/${mac}`, undefined, {}).catch(String);
+  assert.equal(await remove("02:00:00:00:00:01"), await remove(PHONE.mac));
+
+  context.mock.method(pi.use(peopleFeature), "hostOf", async () => PHONE);
+  const links = findLinks(await walk(context, pi, READS));
+  for (const path of ["/v1/people", "/v1/network", `/v1/network/${PHONE.mac}`]) {
+    assert.ok(links.includes(`GET ${path}`), path);
+  }
+  assert.ok((await readAnswer()).includes(PHONE.ip));
+});

@@ -131,7 +131,7 @@ function NewDevice({ device, office, isWanted, report }: Props & DeviceProps) {
   const [askedFor, setAskedFor] = useState<string>();
   const existingName = knownName(typedName, isHidden ? takenNames : [...office.people.keys()]);
   const name = existingName ?? typedName.trim();
-  const requestedName = isHidden ? askedFor : office.network.get(mac)?.requested_for;
+  const requestedName = askedFor ?? device.requested_for;
 
   const register = async () => {
     const code = existingName === undefined ? newCode() : typedCode.replace(/\s/g, "");

@@ -30,12 +30,10 @@ export function PeopleView({ office, part }: { office: LiveOffice; part: string 
   // `findOwnDevice` refreshes it.
   const lookup = useShared(ownDevice);
   const device = lookup?.ok ? lookup.document : undefined;
-  const owner = [...office.people.values()].find(({ hosts }) =>
-    hosts.some(({ mac }) => mac === device?.mac),
-  );
-  // Look this device up again when its owner changes, because an administrator can assign, rename
-  // or remove the owner at any time.
-  useEffect(() => void findOwnDevice(), [owner?.person]);
+  const owner = device?.person === undefined ? undefined : office.people.get(device.person);
+  // Look this device up again when the list changes, because an administrator can assign, rename or
+  // remove its owner at any time. A visitor's list doesn't say whose device this is.
+  useEffect(() => void findOwnDevice(), [office.people]);
 
   // Open the registration panel automatically for a device that used to be registered. The panel
   // stays open afterwards, so that the user can read the result.

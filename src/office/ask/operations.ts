@@ -4,11 +4,12 @@
 import * as v from "valibot";
 import { LOCALE_PATTERN } from "#base/language/formats";
 import { seesPeople } from "#base/problems/audience";
-import { audienceOf, meets } from "#feature/caller";
+import { meets } from "#feature/caller";
 import { redactFor } from "#feature/feature";
 import { optionalField, temperatureUnitParameter } from "#feature/fields";
 import type { Call, Operation } from "#feature/operation";
 import { operation } from "#feature/operation";
+import { readerOf } from "../network/privacy.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { type Asker, answerQuestion, completeQuestion } from "./ask.ts";
 import { ASK_LANGUAGES } from "./languages/all.ts";
@@ -50,7 +51,7 @@ export const askOperations: readonly Operation<AskServices>[] = [
     query: question,
     returns: answerSchema,
     answers: { 200: "The answer, or the reason why the question couldn't be answered." },
-    run: (call, services) => answerQuestion(...prepareQuestion(call, services)),
+    run: async (call, services) => answerQuestion(...(await prepareQuestion(call, services))),
   }),
   operation({
     at: "GET /v1/ask/suggestions",
@@ -58,17 +59,17 @@ export const askOperations: readonly Operation<AskServices>[] = [
     query: question,
     returns: suggestionsSchema,
     answers: { 200: "Up to three suggested questions." },
-    run: (call, services) => ({
-      suggestions: completeQuestion(...prepareQuestion(call, services)),
+    run: async (call, services) => ({
+      suggestions: completeQuestion(...(await prepareQuestion(call, services))),
     }),
   }),
 ];
 
 /** Returns the question, the data that the caller may see, and their language and formats. */
-function prepareQuestion(
+async function prepareQuestion(
   { query, caller, context }: Call<unknown, v.InferOutput<typeof question>>,
   services: AskServices,
-): [string, AskView, Asker] {
+): Promise<[string, AskView, Asker]> {
   const { office, neighbours } = context.use(settingsFeature).now;
   const {
     q,
@@ -79,13 +80,13 @@ function prepareQuestion(
 
   // A finished answer is plain text, which can't be redacted. We therefore remove what this caller
   // may not see from the data that the answer is written from.
-  const reader = audienceOf(caller);
-  const audience = seesPeople(reader) ? "all" : "public";
+  const reader = await readerOf(caller);
+  const audience = seesPeople(reader.audience) ? "all" : "public";
   const fullView = askView(services, audience, context.clock.wallMs(), reader);
   const { rooms, targets, actuators, problems } = fullView;
   const view = {
     ...fullView,
-    ...redactFor(reader, { rooms, targets, actuators, problems }, context),
+    ...redactFor(reader.audience, { rooms, targets, actuators, problems }, context),
   };
 
   // The office may be set not to record the unregistered hosts on its network.

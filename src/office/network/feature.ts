@@ -42,7 +42,7 @@ export const networkFeature: Feature<Network> = {
       read: (network: Network) => network.list(),
       keyOf: ({ mac }) => mac,
       isFor: seesPeople,
-      documentOf: (host, reader) => hostFor(reader, host),
+      documentOf: (host, audience) => hostFor({ audience }, host),
     }),
     liveList({
       name: "subnets",

@@ -25,7 +25,8 @@ export function findMac(text: string, caller: Caller, network: Network): string 
   if (mac !== undefined) return mac;
 
   checkSeesPeople(caller);
-  const hosts = network.list().map((host) => nameHost(hostFor(audienceOf(caller), host)));
+  const reader = { audience: audienceOf(caller) };
+  const hosts = network.list().map((host) => nameHost(hostFor(reader, host)));
   return orRefuse(findNamed(hosts, parseHostIp(text) ?? text, "host")).id;
 }
 

@@ -5,7 +5,7 @@ import * as v from "valibot";
 import { refusal } from "#base/problems/refusals";
 import { mergePatch } from "#base/settings/values";
 import { matchNamed } from "#base/text/find-named";
-import { audienceOf, meets } from "#feature/caller";
+import { meets } from "#feature/caller";
 import { list, optionalField, textParameter } from "#feature/fields";
 import { listOperations } from "#feature/list-operations";
 import type { Call, Operation } from "#feature/operation";
@@ -14,7 +14,7 @@ import { parseHostIp } from "#firmware-bridge/network/arp-table";
 import { labelChange } from "./changes.ts";
 import { findMac, macParameter, nameHost } from "./find-host.ts";
 import type { Network } from "./network.ts";
-import { checkSeesPeople, hostFor } from "./privacy.ts";
+import { checkSeesPeople, hostFor, readerOf } from "./privacy.ts";
 import {
   type HostLabel,
   hostLabelBody,
@@ -44,9 +44,10 @@ export const networkOperations: readonly Operation<Network>[] = [
     }),
     returns: list(hostSchema),
     answers: { 404: "`mac` is neither an address nor a host's name." },
-    run: ({ query: { mac, ip, name }, caller }, network) => {
+    run: async ({ query: { mac, ip, name }, caller }, network) => {
       checkSeesPeople(caller);
 
+      const reader = await readerOf(caller);
       const wantedMac = mac && findMac(mac, caller, network);
       // `personKey` ignores case, accents and extra spaces.
       const matchesName = (text = "") =>
@@ -54,7 +55,7 @@ export const networkOperations: readonly Operation<Network>[] = [
       // `hostFor` removes the fields that this caller isn't allowed to see.
       const hosts = network
         .list()
-        .map((host) => hostFor(audienceOf(caller), host))
+        .map((host) => hostFor(reader, host))
         .filter((host) => mac === undefined || host.mac === wantedMac)
         .filter((host) => ip === undefined || host.ips.includes(parseHostIp(ip) ?? ""));
       if (name === undefined) return hosts;
@@ -77,14 +78,13 @@ export const networkOperations: readonly Operation<Network>[] = [
     returns: hostSchema,
     versionOf: labelVersion,
     answers: { 404: "There is no host with this address or name." },
-    run: ({ params, caller }, network) => {
+    run: async ({ params, caller }, network) => {
       checkSeesPeople(caller);
 
-      const hosts = network.list().map((host) => hostFor(audienceOf(caller), host));
-      const found = hosts.find(({ mac }) => mac === params.mac);
+      const found = network.list().find(({ mac }) => mac === params.mac);
       if (!found)
         throw new Refused(404, "There is no host with this MAC address. See GET /v1/network.");
-      return found;
+      return hostFor(await readerOf(caller), found);
     },
   }),
   operation({

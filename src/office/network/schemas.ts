@@ -163,12 +163,19 @@ export const hostSchema = v.object({
     v.boolean(),
     "Whether the host uses a randomised MAC address, which can change.",
   ),
-  name: optionalField(v.string(), "The name that an administrator gave the host."),
+  name: optionalField(
+    v.string(),
+    "The name that an administrator gave the host. If the host has an owner, the name is only " +
+      "returned to that person and to administrators.",
+  ),
   watched: optionalField(
     v.boolean(),
     "Whether an alert is raised when the host leaves the network.",
   ),
-  person: optionalField(v.string(), "The person who owns the host."),
+  person: optionalField(
+    v.string(),
+    "The person who owns the host. It is only returned to that person and to administrators.",
+  ),
   node: optionalField(nodeId, "The ID of the Pi, if this host is a Pi."),
   node_name: v.exactOptional(v.string()),
   device: optionalField(
@@ -184,7 +191,7 @@ export const hostSchema = v.object({
   requested_for: optionalField(
     v.string(),
     "The name under which someone has asked to register this host. The request is unverified, " +
-      "and is waiting for an administrator's approval.",
+      "and is waiting for an administrator's approval. It is only returned to administrators.",
   ),
   shared,
   seen_by: described(

@@ -30,9 +30,9 @@ export const peopleFeature: Feature<People> = {
       schema: schemas.personSchema,
       read: (people: People) => people.list(),
       keyOf: ({ person }) => person,
-      // The office can hide this list, and only administrators see all of a person's times.
+      // The office can hide this list, and only administrators see a person's hosts and times.
       isFor: seesPeople,
-      documentOf: (person, reader) => personFor(reader, person),
+      documentOf: (person, audience) => personFor({ audience }, person),
     }),
   ],
   permissions: [phonePermission],

@@ -18,7 +18,8 @@ import { Encoded, operation, Refused } from "#feature/operation";
 import { PLACE_ANSWERS, placeFilter, placeParameters } from "#feature/place-filter";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { findMac, macParameter } from "../network/find-host.ts";
-import { checkSeesPeople } from "../network/privacy.ts";
+import { requestedNames } from "../network/owners.ts";
+import { checkSeesPeople, readerOf } from "../network/privacy.ts";
 import { PERSON_PATTERN, phoneCode } from "../network/schemas.ts";
 import { phoneTable } from "../network/tables.ts";
 import { findBuilding } from "../rooms/place-of-request.ts";
@@ -54,11 +55,11 @@ export const peopleOperations: readonly Operation<People>[] = [
     query: v.strictObject(placeParameters),
     returns: list(personSchema),
     answers: PLACE_ANSWERS,
-    run: ({ query, caller, context }, people) => {
+    run: async ({ query, caller, context }, people) => {
       checkSeesPeople(caller);
 
-      // `personFor` removes the times that this caller may not see.
-      const everyone = people.list().map((listed) => personFor(audienceOf(caller), listed));
+      const reader = await readerOf(caller);
+      const everyone = people.list().map((listed) => personFor(reader, listed));
       if (query.building === undefined || (query.room ?? query.floor) !== undefined) {
         return placeFilter.apply(everyone, query, context);
       }
@@ -81,13 +82,13 @@ export const peopleOperations: readonly Operation<People>[] = [
     params: v.object({ person }),
     returns: personSchema,
     answers: { 404: "There is no person with this name." },
-    run: ({ params, caller }, people) => {
+    run: async ({ params, caller }, people) => {
       checkSeesPeople(caller);
 
       const found = people.list().find((listed) => isSamePerson(listed.person, params.person));
       if (found === undefined)
         throw new Refused(404, refusal("person-unknown", { name: params.person }));
-      return personFor(audienceOf(caller), found);
+      return personFor(await readerOf(caller), found);
     },
   }),
   operation({
@@ -119,6 +120,11 @@ export const peopleOperations: readonly Operation<People>[] = [
       await checkMayLookUp(caller, name);
 
       const mac = findMac(host, caller, network);
+      // Check the permission first, so that the response doesn't reveal whose address this is.
+      const own = await caller.host();
+      const isOwn = own?.mac === mac || isSamePerson(own?.owner, name);
+      if (!isOwn && caller.role !== "admin") throw new Refused(403, refusal("phone-not-yours"));
+
       const isRegistered = phonesOf(context.replica, name).some(({ key }) => key === mac);
       if (isRegistered) await caller.change([phoneChange(mac)]);
     },
@@ -191,7 +197,13 @@ export const peopleOperations: readonly Operation<People>[] = [
       if (owner === undefined) {
         // The cookie may show that this phone was registered under an earlier MAC address.
         const former = people.findFormerRegistration(caller);
-        return { ...host, ...(former && { former }) };
+        // While people are hidden, a stored request would reveal that the name exists.
+        const requestedFor = seesPeople(audienceOf(caller)) && requestedNames(replica).get(mac);
+        return {
+          ...host,
+          ...(former && { former }),
+          ...(requestedFor && { requested_for: requestedFor }),
+        };
       }
 
       const code = phoneTable.get(replica, mac)?.code;

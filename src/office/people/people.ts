@@ -45,7 +45,7 @@ export class People {
 
   /**
    * Returns all registered people, sorted by name. Before showing them, apply `personFor` to remove
-   * the times that the reader may not see.
+   * the hosts and times that the reader may not see.
    */
   list(): readonly PersonDocument[] {
     const owners = ownersByMac(this.context.replica);

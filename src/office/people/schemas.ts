@@ -31,15 +31,19 @@ export const personSchema = v.object({
       "last seen. It is only included if the office has several buildings and the person's " +
       "network belongs to one of them.",
   ),
-  hosts: list(
-    v.object({
-      mac: v.string(),
-      ip: v.nullable(v.string()),
-      state,
-      last_seen,
-      shared,
-      reported_by,
-    }),
+  hosts: described(
+    list(
+      v.object({
+        mac: v.string(),
+        ip: v.nullable(v.string()),
+        state,
+        last_seen,
+        shared,
+        reported_by,
+      }),
+    ),
+    "The person's phones and laptops. The list is empty unless you are an administrator, or send " +
+      "the request from one of them.",
   ),
 });
 export type PersonDocument = v.InferOutput<typeof personSchema>;
@@ -66,6 +70,10 @@ export const callerSchema = v.object({
   ),
   person: v.exactOptional(v.string()),
   code: v.exactOptional(phoneCode),
+  requested_for: optionalField(
+    v.string(),
+    "The name under which this personal device has asked an administrator to register it.",
+  ),
   other_addresses: optionalField(
     list(v.string()),
     "The other private MAC addresses that this personal device has registered, according to its " +

@@ -64,6 +64,11 @@ async function listPeople(cli: Cli, filters: Filters): Promise<void> {
     title: "BUILDING",
     cell: (person: PersonDocument) => person.building ?? "",
   };
+  const macColumn = {
+    title: "MAC",
+    cell: (person: PersonDocument) => latestDevice(person)?.mac ?? "-",
+    dropRank: 1,
+  };
   const zone = await cli.zone();
   const titleOf = await roomNames(cli);
   // In a narrow terminal, the columns with the highest `dropRank` are left out first.
@@ -73,7 +78,7 @@ async function listPeople(cli: Cli, filters: Filters): Promise<void> {
     ...(people.some((person) => person.building) ? [buildingColumn] : []),
     { title: "SINCE", cell: (person) => since(person, zone) },
     { title: "ROOM", cell: (person) => (person.room ? titleOf(person.room) : ""), dropRank: 3 },
-    { title: "MAC", cell: (person) => latestDevice(person)?.mac ?? "-", dropRank: 1 },
+    ...(people.some(({ hosts }) => hosts.length > 0) ? [macColumn] : []),
     { title: "NOTE", cell: notes },
   ]);
   cli.stdout(text);
@@ -160,8 +165,8 @@ async function removeDevice(cli: Cli, mac: string): Promise<void> {
   const person = ownerOf(await cli.api.list("/v1/people", personSchema), mac);
   if (person === undefined) {
     const message =
-      `${mac} isn't registered to anyone. To see who each host belongs to, ` +
-      'run "watercooler network".';
+      `${mac} isn't registered to anyone that you may remove it from. To see who each host ` +
+      'belongs to, run "watercooler network" as an administrator.';
     throw new ExitError(EXIT.failed, message);
   }
   await cli.api.send("DELETE", `${pathOf(person)}/hosts/${mac}`);

@@ -59,6 +59,7 @@ export const answerDevices: Answering<"devices"> = (
       const personHosts = view.devices.filter((host) => host.person === person);
       if (personHosts.length > 0)
         return personHosts.map((device) => deviceLine(view, phrasing, device));
+      if (view.hiddenPhones?.size) return [{ text: phrasing.noData("ownersWithheld") }];
       return [
         explainMissingNames(view, phrasing) ?? { text: phrasing.noData("deviceNone", { person }) },
       ];
@@ -66,9 +67,8 @@ export const answerDevices: Answering<"devices"> = (
   }
 
   if (name === "") {
-    const registered = view.devices.filter(isRegistered);
     if (every === "count") {
-      const here = registered.filter(({ state }) => state === "here");
+      const here = view.devices.filter((host) => host.state === "here" && isRegistered(view, host));
       const text = phrasing.text("devicesOwned", { count: String(here.length) });
       return [
         { text },
@@ -78,10 +78,14 @@ export const answerDevices: Answering<"devices"> = (
       ];
     }
 
+    const registered = view.devices.filter((host) => isRegistered(view, host));
     if (every === undefined || registered.length === 0)
       return [{ text: phrasing.text("deviceWhich") }];
-    const lines = registered.map((device) => deviceLine(view, phrasing, device));
-    return [...firstLines(phrasing, lines), { text: phrasing.text("devicesWithoutPis") }];
+
+    const shown = registered.filter(({ mac }) => !view.hiddenPhones?.has(mac));
+    const lines = shown.map((device) => deviceLine(view, phrasing, device));
+    const note = shown.length < registered.length ? "devicesWithoutPhones" : "devicesWithoutPis";
+    return [...firstLines(phrasing, lines), { text: phrasing.text(note) }];
   }
 
   // Search by name, ignoring a plural "s" after at least three characters, as in "printers".
@@ -181,7 +185,7 @@ function unregisteredCountLine(view: AskView, phrasing: Phrasing): AnswerLine {
   if (view.hidesDevices) return { text: phrasing.noData("devicesHidden") };
 
   const unregistered = view.devices.filter(
-    (device) => device.state === "here" && !isRegistered(device) && device.node === undefined,
+    (device) => device.state === "here" && !isRegistered(view, device) && device.node === undefined,
   );
   const text = phrasing.text("devicesUnowned", { count: String(unregistered.length) });
   return { text, ageMs: 0, sources: [...new Set(view.devices.flatMap(({ seen_by }) => seen_by))] };
@@ -193,8 +197,8 @@ function uncheckedCountLines(view: AskView, phrasing: Phrasing): Lines {
   return count === 0 ? [] : [{ text: phrasing.text("devicesUnchecked", { count: String(count) }) }];
 }
 
-function isRegistered({ person, name }: HostDocument): boolean {
-  return person !== undefined || name !== undefined;
+function isRegistered({ hiddenPhones }: AskView, { mac, person, name }: HostDocument): boolean {
+  return (person ?? name) !== undefined || hiddenPhones?.has(mac) === true;
 }
 
 /** Joins a host's names. "Router" isn't translated, as it's the same in English and Portuguese. */

@@ -222,7 +222,6 @@ const SUGGESTIONS = [
   "lowest {kind} today",
   "where is {person}",
   "when did {person} arrive",
-  "IP of {person}'s phone",
   "find me a quiet room",
   "is anybody still here",
   "who is away",
