@@ -64,3 +64,23 @@ test("an exported file keeps its keys, so that its rules still work", async (con
   assert.deepEqual(listMeasurements(lab), CONVERTED);
   assert.ok(currentSettings(lab.context.replica).applied.has("rules.low"));
 });
+
+test("a script that uses the measurements of version 0.8.0 is told the new way", async (context) => {
+  const office = new MemoryOffice(context);
+  const lab = await office.add("lab", "lab");
+  await assert.rejects(
+    lab.call("PATCH /v1/settings", { office: { measurements: ["Tank level (L)"] } }),
+    /replaced by "measurements"\. .* "measurements\.Tank level\.unit"/,
+  );
+
+  await lab.call("PATCH /v1/settings", { measurements: { "Tank level": { unit: "L" } } });
+  for (const sensor of ["roof", "cellar"]) {
+    await lab.call(`PUT /v1/devices/${sensor}`, { platform: "push", name: sensor });
+    await lab.call("POST /v1/readings", { sensor, kind: "Tank level", value: 812 });
+  }
+  await office.run(SECOND_MS);
+  for (const path of ["/v1/history/rooms?", "/v1/history?room=lab&"]) {
+    const request = office.wait(lab.call(`GET ${path}kind=Tank%20level`));
+    await assert.rejects(request, /GET \/v1\/history with "device"/);
+  }
+});

@@ -6,7 +6,8 @@ import { isCustomKind, readKey, splitMeasurement } from "#base/readings/custom-k
 import { mappingOf, type Values, withValue } from "#base/settings/values";
 import type { FeatureContext } from "#feature/feature";
 import { newCustomKind } from "#office/settings/measurement-keys";
-import { RETIRED_SETTING, settingsTable } from "#office/settings/tables";
+import { RETIRED_SETTING } from "#office/settings/resolve";
+import { settingsTable } from "#office/settings/tables";
 import type { Writes } from "./step.ts";
 
 /** Stores each listed measurement that has no setting yet. The list stays, for a rollback. */
