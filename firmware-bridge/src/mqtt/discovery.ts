@@ -162,7 +162,7 @@ export class MqttDiscovery {
 
     const byTopic = new Map<string, Set<MqttDevice>>();
     for (const [id, device] of this.devices) {
-      for (const topic of device.channels.flatMap((channel) => channel.topic ?? [])) {
+      for (const topic of device.topics) {
         byTopic.set(topic, (byTopic.get(topic) ?? new Set()).add(device));
         if (followers.has(id) || followers.has(undefined)) topics.add(topic);
       }

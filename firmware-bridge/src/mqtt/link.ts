@@ -107,6 +107,15 @@ export class DiscoveredLink {
     await this.command({ ...channel, command: command.replace(SET_SUFFIX, "/get") }, question);
   }
 
+  /** Asks Zigbee2MQTT to retain the state of a leak or contact sensor, unless it does already. */
+  requestRetain(): void {
+    if (this.discovery.failure !== undefined) return;
+
+    const request = this.device?.retainOption?.takeRequest(this.deps.clock.monotonicMs());
+    // A failure needs no handling, because the request is repeated until it has taken effect.
+    if (request) this.discovery.publish(request.topic, request.text).catch(() => {});
+  }
+
   close(): void {
     this.discovery.leave(this.follower);
   }

@@ -9,6 +9,7 @@
 import type { BrokerText } from "#base/device-broker";
 import { oncePer } from "#base/once-per";
 import type { CustomMeasurement } from "#base/readings/custom-kind";
+import { isAlarmKind } from "#base/readings/kind";
 import { isSameList } from "#base/same-list";
 import { parseJson, repairNumbers } from "#base/text/json";
 import { roomKey } from "#base/text/room-name";
@@ -16,6 +17,7 @@ import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { type ChosenChannels, pickChannels } from "../wireless/channels.ts";
 import { claimMeasurements, PART_LENGTH_MAX } from "../wireless/own-measurements.ts";
 import { type Channel, type DiscoveryMessage, fieldsOf, textOf } from "./discovery-message.ts";
+import { RetainOption } from "./zigbee-retain.ts";
 
 /** The last value that was received on a channel. A JSON `null` becomes an empty text. */
 export interface ChannelReport {
@@ -64,6 +66,8 @@ export class MqttDevice {
   readonly sources = new Map<string, readonly Channel[]>();
   /** False if the device was only announced on an earlier connection, so it may no longer exist. */
   isAnnounced = true;
+  /** Set for a Zigbee leak or contact sensor, whose last state the broker has to retain. */
+  retainOption: RetainOption | undefined;
   /** Until this monotonic time, Zigbee2MQTT may be repeating its cache after a start. */
   private repeatsEndMs = Number.NEGATIVE_INFINITY;
 
@@ -88,6 +92,16 @@ export class MqttDevice {
       const report = reports.get(keyOf(channel));
       if (report !== undefined) this.reports.set(channel, report);
     }
+
+    const needsRetain = this.channels.some(({ role }) => isAlarmKind(role) || role === "contact");
+    const option = needsRetain ? RetainOption.of(this.about) : undefined;
+    if (option?.infoTopic !== this.retainOption?.infoTopic) this.retainOption = option;
+  }
+
+  /** The topics on which the device's reports and options arrive. */
+  get topics(): readonly string[] {
+    const topics = [...this.channels.map(({ topic }) => topic), this.retainOption?.infoTopic];
+    return topics.filter((topic) => topic !== undefined);
   }
 
   /** Forgets the reports after a loss of the connection. */
@@ -164,6 +178,7 @@ export class MqttDevice {
     const { topic, text, isRetained } = message;
     const atMs = this.clock.monotonicMs();
     const json = jsonOf(message);
+    if (topic === this.retainOption?.infoTopic) this.retainOption.hear(json);
 
     const texts = new Map<Channel, string>();
     for (const channel of this.channels.filter((candidate) =>

@@ -63,7 +63,10 @@ export class MqttSensor implements WirelessDriver {
   listen(reception: Reception): () => void {
     const link: DiscoveredLink = new DiscoveredLink(this.deps, this.id, {
       hear: (device, channels) => this.hear(reception, device, channels),
-      check: () => this.check(reception, link),
+      check: () => {
+        link.requestRetain();
+        this.check(reception, link);
+      },
     });
     this.link = link;
 

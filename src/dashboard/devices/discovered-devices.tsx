@@ -261,11 +261,24 @@ function AddDiscoveredForm({ office, room: chosen, found, settings }: AddFormPro
             required
           />
         )}
+        {mayNeedRetain(found, settings) && <p class="muted">{t("setsRetain")}</p>}
         <RoomChoice office={office} proposed={proposedRoom} />
       </Form>
       {moveDialog}
     </>
   );
+}
+
+/**
+ * Whether a device may be a Zigbee leak or contact sensor, for which a Pi changes an option in
+ * Zigbee2MQTT. A sensor that hasn't reported any values yet could be of any kind.
+ */
+function mayNeedRetain({ values }: DiscoveredDeviceDocument, settings: DeviceSettings): boolean {
+  const isZigbee = String(settings.discovery_id).startsWith("zigbee2mqtt_");
+  if (settings.platform !== "mqtt_sensor" || !isZigbee) return false;
+
+  const mayDetectLeaks = values.length === 0 || values.some(({ kind }) => kind === "leak");
+  return mayDetectLeaks || "mounted_on" in settings;
 }
 
 /**

@@ -23,14 +23,19 @@ export class Zigbee2mqtt {
   private readonly messages: StickMessage[] = [];
   private child: ChildProcess | undefined;
 
-  constructor(private readonly installed: string) {
+  /** `replacements` change the guide's configuration. */
+  constructor(
+    private readonly installed: string,
+    replacements: Readonly<Record<string, string>> = {},
+  ) {
     const devices = NAMES.map((name, at) => [
       `0x00124b000000000${at + 1}`,
       { friendly_name: name },
     ]);
     // Zigbee2MQTT adds this section itself when devices are paired.
     const paired = `devices: ${JSON.stringify(Object.fromEntries(devices))}\n`;
-    writeFileSync(join(this.data, "configuration.yaml"), guideBlock("homeassistant:") + paired);
+    const configuration = guideBlock("homeassistant:", replacements) + paired;
+    writeFileSync(join(this.data, "configuration.yaml"), configuration);
   }
 
   async start(): Promise<void> {

@@ -1,0 +1,53 @@
+// Makes Zigbee2MQTT retain a device's state on the broker, which it doesn't do by default. A leak
+// or contact sensor reports each change only once, so a Pi that was offline at that moment can only
+// learn of the change from a retained message.
+//
+// Zigbee2MQTT publishes its whole configuration on `BASE/bridge/info`. We only send a request while
+// that configuration lacks the option, because each request makes it publish all its devices again.
+
+import { MINUTE_MS, type Millis } from "#base/time/time";
+import { type DiscoveryMessage, fieldsOf } from "./discovery-message.ts";
+
+/** A request is repeated after this time, because Zigbee2MQTT may have been stopped. */
+const ASK_AGAIN_MS = 5 * MINUTE_MS;
+
+/** Follows the option `retain` of one Zigbee device. */
+export class RetainOption {
+  private state: "unknown" | "off" | "on" = "unknown";
+  private askedMs: Millis = Number.NEGATIVE_INFINITY;
+
+  /** Returns undefined unless the announcement is about a device of Zigbee2MQTT. */
+  static of({ id, availability }: DiscoveryMessage): RetainOption | undefined {
+    const address = /^zigbee2mqtt_(0x[0-9a-f]{16})$/.exec(id)?.[1];
+    const bridgeState = availability.find(({ topic }) => topic?.endsWith("/bridge/state"))?.topic;
+    if (address === undefined || bridgeState === undefined) return undefined;
+    return new RetainOption(address, bridgeState.replace(/\/state$/, ""));
+  }
+
+  private constructor(
+    private readonly address: string,
+    private readonly bridgeTopic: string,
+  ) {}
+
+  get infoTopic(): string {
+    return `${this.bridgeTopic}/info`;
+  }
+
+  /** Takes in a message on `infoTopic`. A device's own option overrides the one for all devices. */
+  hear(info: unknown): void {
+    const { devices, device_options } = fieldsOf(fieldsOf(info).config);
+    const own = fieldsOf(fieldsOf(devices)[this.address]);
+    this.state = (own.retain ?? fieldsOf(device_options).retain) === true ? "on" : "off";
+  }
+
+  /** Returns the request that turns the option on, if one should be sent now. */
+  takeRequest(nowMs: Millis): { readonly topic: string; readonly text: string } | undefined {
+    if (this.state !== "off" || nowMs - this.askedMs < ASK_AGAIN_MS) return undefined;
+
+    this.askedMs = nowMs;
+    return {
+      topic: `${this.bridgeTopic}/request/device/options`,
+      text: JSON.stringify({ id: this.address, options: { retain: true } }),
+    };
+  }
+}
