@@ -15,6 +15,7 @@ import type { Targets } from "#office/rooms/targets/targets";
 import type { KnownRoom, ReadingView } from "#office/rooms/views";
 import type { NodeInfo } from "#office/status/feature";
 import type { Thermostats } from "#office/thermostats/thermostats";
+import type { MqttVisitor } from "./home-assistant/visitor.ts";
 import type { Readiness } from "./readiness.ts";
 import type { IntegrationRecords } from "./records.ts";
 import type { IntegrationDocument } from "./schemas.ts";
@@ -39,6 +40,7 @@ export interface NodeServices extends AskServices {
   readonly targets: Pick<Targets, "get" | "set">;
   readonly thermostats: Pick<Thermostats, "all" | "of" | "set">;
   readonly actuators: Pick<Actuators, "all" | "switch">;
+  readonly mqttVisitor: MqttVisitor;
   readonly node: Pick<NodeInfo, "view">;
   readonly nodes: Pick<Nodes, "isInSmallerPart" | "time">;
   readonly networks: Pick<OfficeNetworks, "isAway">;

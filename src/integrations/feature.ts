@@ -23,6 +23,7 @@ import { settingsFeature } from "#office/settings/feature";
 import { statusFeature } from "#office/status/feature";
 import { thermostatsFeature } from "#office/thermostats/feature";
 import type { NodeServices } from "./context.ts";
+import { MqttVisitor } from "./home-assistant/visitor.ts";
 import { IntegrationsService } from "./load.ts";
 import * as schemas from "./schemas.ts";
 import { INTEGRATION_TABLES, logTable } from "./tables.ts";
@@ -84,6 +85,7 @@ export const integrationsFeature: Feature<IntegrationsService> = {
       ...use(controlFeature),
       targets: rooms.targets,
       thermostats: use(thermostatsFeature),
+      mqttVisitor: new MqttVisitor(context),
       status: use(nodesFeature).status,
       node: use(statusFeature),
       nodes: use(nodesFeature),

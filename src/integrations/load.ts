@@ -104,10 +104,10 @@ export class IntegrationsService implements Service {
   /** Starts the integrations again if their settings have changed. */
   private restartIfChanged(): Promise<void> {
     const config = this.settings.now;
-    const { notifications, chat, mqtt, influx, heartbeat, office, neighbours } = config;
+    const { notifications, chat, mqtt, influx, heartbeat, office, neighbours, access } = config;
     const { notificationNames } = currentSettings(this.context.replica);
     const systems = [notificationNames, notifications, chat, mqtt, influx, heartbeat];
-    const wanted = JSON.stringify([systems, office, neighbours.record]);
+    const wanted = JSON.stringify([systems, office, neighbours.record, access.visitors]);
     if (wanted === this.applied) return this.restarting;
 
     this.applied = wanted;

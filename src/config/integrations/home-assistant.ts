@@ -84,10 +84,10 @@ export const mqtt = v.pipe(
       'Home Assistant\'s discovery prefix. Use `""` to turn discovery off.',
     ),
     targets: withDefault(
-      oneOf(["write", "read"]),
-      "write",
-      "With `write`, anyone who can publish to the broker can set targets, within the " +
-        "same limits as a visitor.",
+      oneOf(["visitor", "write", "read"]),
+      "visitor",
+      "With `visitor`, anyone who can publish to the broker can change what a visitor can. With " +
+        "`write`, they can set targets and thermostat modes, even if visitors can't.",
     ),
     actuators: withDefault(
       oneOf(["write", "read"]),

@@ -119,9 +119,12 @@ export class Bridge implements Integration {
 
     const idOf = (...words: readonly string[]) => records.idOf(...words);
     this.topics = new Topics({ base, discovery, mesh: services.status.view().mesh, idOf });
+    const maySetTargets =
+      targets === "visitor" ? services.mqttVisitor.mayChange() : targets === "write";
     this.discoverySettings = {
       topics: this.topics,
-      targets,
+      targets: maySetTargets ? "write" : "read",
+      modes: targets === "write" ? "write" : "read",
       actuators,
       version: services.node.view().version,
     };

@@ -4,12 +4,13 @@
 
 import type { Result } from "#base/result";
 import type { WriteRefusal } from "#base/service";
+import type { MqttSettings } from "#config/integrations/home-assistant";
 import { PRESETS } from "#config/shared/thermostat-modes";
 import { BY_MQTT } from "#feature/author";
 import type { FullRoomView } from "#office/rooms/views";
 import type { NodeServices } from "../context.ts";
 import type { BrokerMessage } from "./broker.ts";
-import { type MqttAccess, targetKinds } from "./devices.ts";
+import { targetKinds } from "./devices.ts";
 import { MODES } from "./entities.ts";
 import type { CommandTopic, Topics } from "./topics.ts";
 
@@ -27,9 +28,9 @@ const VALID_PAYLOADS: Readonly<Record<"actuator" | "mode" | "preset", readonly s
   preset: [...PRESETS, "none"],
 };
 
-export interface CommandParts extends MqttAccess {
+export interface CommandParts extends Pick<MqttSettings, "targets" | "actuators"> {
   readonly topics: Topics;
-  readonly services: Pick<NodeServices, "targets" | "actuators" | "thermostats">;
+  readonly services: Pick<NodeServices, "targets" | "actuators" | "thermostats" | "mqttVisitor">;
   /** Logs why a command was refused. */
   readonly refuse: (reason: string) => void;
 }
@@ -52,7 +53,7 @@ export class Commands {
     const filterFor = (commandType: "target" | "actuator" | "thermostat") =>
       topics.command("+", commandType, "+");
     return [
-      ...(targets === "write" ? [filterFor("target"), filterFor("thermostat")] : []),
+      ...(targets === "read" ? [] : [filterFor("target"), filterFor("thermostat")]),
       ...(actuators === "write" ? [filterFor("actuator")] : []),
     ];
   }
@@ -102,7 +103,7 @@ export class Commands {
 
   private isAllowed({ type }: CommandTopic): boolean {
     const { targets, actuators } = this.parts;
-    return (type === "actuator" ? actuators : targets) === "write";
+    return (type === "actuator" ? actuators : targets) !== "read";
   }
 
   /** Stores the change that a command asks for. Returns undefined if nothing is to be written. */
@@ -110,7 +111,8 @@ export class Commands {
     { subject, payload }: Command,
     rooms: readonly FullRoomView[],
   ): Result<unknown, WriteRefusal> | undefined {
-    const { targets, actuators, thermostats } = this.parts.services;
+    const { targets, actuators, thermostats, mqttVisitor } = this.parts.services;
+    const isVisitor = this.parts.targets === "visitor";
     const { room } = subject;
     if (subject.type === "actuator") {
       const state = payload === "auto" || payload === "on" ? payload : "off";
@@ -121,7 +123,9 @@ export class Commands {
     if (subject.type !== "target") {
       const mode = findKeyByValue(MODES, payload);
       const preset = PRESETS.find((name) => name === payload) ?? "schedule";
-      return thermostats.set(room, mode === undefined ? { preset } : { mode }, BY_MQTT);
+      const update = mode === undefined ? ({ preset } as const) : { mode };
+      if (isVisitor) return mqttVisitor.setThermostat(room, update, BY_MQTT);
+      return thermostats.set(room, update, BY_MQTT);
     }
 
     const { kind } = subject;
@@ -141,6 +145,7 @@ export class Commands {
     // Skip an unchanged target, unless it is a thermostat's temperature. That target ends at
     // midnight, so the same number can be a new command.
     if (isSame && (kind !== "temperature" || thermostats.of(room) === undefined)) return undefined;
+    if (isVisitor) return mqttVisitor.setTarget(room, kind, value ?? null, BY_MQTT);
     return targets.set(room, kind, value ?? null, BY_MQTT);
   }
 }

@@ -132,7 +132,7 @@ export const MODES = { off: "off", heat: "heat", cool: "cool", auto: "heat_cool"
 export function thermostatComponent(
   { room, modes }: ThermostatDocument,
   topics: Topics,
-  access: "read" | "write",
+  access: Readonly<Record<"targets" | "modes", "read" | "write">>,
 ): Component {
   const stateTopic = topics.state("room", room);
   const [min = 0, max = 0] = VISITOR_TARGETS.temperature ?? [];
@@ -154,8 +154,10 @@ export function thermostatComponent(
     current_temperature_template: valueAt("temperature"),
     temperature_state_topic: stateTopic,
     temperature_state_template: valueAt("thermostat_temperature"),
-    ...(access === "write" && {
+    ...(access.modes === "write" && {
       mode_command_topic: topics.command(room, "thermostat", "mode"),
+    }),
+    ...(access.targets === "write" && {
       temperature_command_topic: topics.command(room, "target", "temperature"),
     }),
     temperature_unit: "C",

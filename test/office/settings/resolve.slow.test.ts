@@ -243,7 +243,7 @@ chat:
     topic: "watercooler",
     discovery: "homeassistant",
     actuators: "read",
-    targets: "write",
+    targets: "visitor",
     people: "withheld",
   });
   assert.deepEqual(influx, {

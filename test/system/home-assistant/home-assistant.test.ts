@@ -100,7 +100,7 @@ test("a real Home Assistant shows and controls an office", { skip }, async (cont
   const site = new Site(assistant, broker, office, kitchen);
   await kitchen.change([roomChange({ room: "kitchen" }, { name: site.room })]);
   await site.setWorkingHours("08:00-18:00");
-  const mqtt = { url: broker.plainUrl, actuators: "write" };
+  const mqtt = { url: broker.plainUrl, targets: "write", actuators: "write" };
   await kitchen.setOffice({ office: { time_zone: ZONE }, mqtt });
 
   const part = (name: string, run: (site: Site) => Promise<void>) =>
