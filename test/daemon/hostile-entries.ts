@@ -124,6 +124,7 @@ export function hostileEntries(
     pushed: [device, { isPushed: 1 }],
     delivered: [device, { kinds: ["temperature"] }],
     "refused-value": [`${device}.temperature`, { text: "unreadable" }],
+    pinned: [device, { source: "abc", pins: [{ name: "DS18B20-1", lastingName: "0000048EC41A" }] }],
     frequent: [device, { isFrequent: 1 }],
     "device-problem": [device, recordOfFault(fault("device-failing", { detail: "broken" }))],
     since: ["", { sinceS: 1 }],

@@ -9,6 +9,7 @@ import { isOtherText, type LineError } from "#base/readings/lines/line-error";
 import type { LineOptions } from "#base/readings/lines/read-line";
 import { SILENCE_MS } from "#base/readings/validity";
 import { type Millis, SECOND_MS } from "#base/time/time";
+import { withLastingFields } from "../sensors/lasting-names.ts";
 import { refuseValue, type SensorDeps } from "../sensors/sensor.ts";
 import type { Reception, WirelessDriver } from "../wireless/wireless-sensor.ts";
 import type { DiscoveryDeps } from "./discovery.ts";
@@ -25,7 +26,7 @@ export class TopicSensor implements WirelessDriver {
 
   constructor(
     private readonly deps: DiscoveryDeps &
-      Pick<SensorDeps, "hasDelivered" | "measurements" | "onRefusal">,
+      Pick<SensorDeps, "hasDelivered" | "lastingNames" | "measurements" | "onRefusal">,
     private readonly topic: string,
     private readonly options: LineOptions & { readonly name: string },
   ) {}
@@ -60,8 +61,11 @@ export class TopicSensor implements WirelessDriver {
     // An empty message only clears the retained one.
     if (text === "") return;
 
-    const { clock, hasDelivered } = this.deps;
-    const options = { ...this.options, measurements: this.deps.measurements?.() };
+    const { clock, hasDelivered, lastingNames } = this.deps;
+    const measurements = this.deps.measurements?.();
+    const pinned = withLastingFields({ ...this.options, measurements }, lastingNames);
+    // A retained message pins nothing, because the probes may have been numbered anew since.
+    const options = isRetained ? { ...pinned, onNumberedProbe: undefined } : pinned;
     const { readings, errors } = readCurrentLine(text, options, clock.wallMs(), hasDelivered);
     // The mistakes of a retained message may have been corrected long ago.
     const liveErrors = isRetained ? [] : errors;

@@ -65,8 +65,8 @@ export const channels = optional(
 export const lineSettings = {
   field: optional(
     text(1),
-    "The label or path of the value to use, such as `BME280.Temperature`. Name a " +
-      "Tasmota probe by its `Id`, as in `0000048EC42B.Temperature`. Separate several " +
+    "The label or path of the value to use, such as `BME280.Temperature`. A Tasmota " +
+      "probe can also be named by its `Id`, as in `0000048EC42B.Temperature`. Separate several " +
       "fields with commas. By default, all recognised values are used.",
   ),
   kind: optional(openKinds(ROOM_KINDS), "The kind of reading, if the device doesn't name it."),

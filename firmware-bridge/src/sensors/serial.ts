@@ -26,6 +26,7 @@ import {
 import type { ByteStream, OpenByteStream } from "../buses/serial/serial-port.ts";
 import { FilteredSensor } from "./filtered-sensor.ts";
 import { HealthWatch } from "./health-watch.ts";
+import { withLastingFields } from "./lasting-names.ts";
 import type { CommonConfig } from "./platform.ts";
 import {
   type BaseConfig,
@@ -194,8 +195,9 @@ export class SerialDriver implements Sensor {
   }
 
   private handleLine(text: string): void {
-    const { clock, hasDelivered } = this.deps;
-    const options = { ...this.config, measurements: this.deps.measurements?.() };
+    const { clock, hasDelivered, lastingNames } = this.deps;
+    const measurements = this.deps.measurements?.();
+    const options = withLastingFields({ ...this.config, measurements }, lastingNames);
     const line = readSerialLine(options, text, clock.wallMs(), hasDelivered);
     if (line.type === "readings") {
       for (const error of line.errors) {
@@ -222,6 +224,7 @@ export class SerialDriver implements Sensor {
     this.lastReadingMs = clock.monotonicMs();
     this.problem = undefined;
     this.lineHealth.works();
+    this.stream?.confirm?.();
     for (const reading of line.readings) this.report(reading);
   }
 

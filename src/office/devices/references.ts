@@ -39,6 +39,7 @@ export const DEVICE_REFERENCES: readonly Reference[] = [
   ...records(
     ["device"],
     tables.formerNameTable,
+    tables.pinnedTable,
     tables.unreachedTable,
     tables.pushedTable,
     tables.frequentTable,

@@ -24,6 +24,8 @@ export interface ByteStreamEvents {
 export interface ByteStream {
   /** Closes the stream, without emitting the `closed` event. */
   close(): Promise<void>;
+  /** Is called for each line with readings, which shows that this port leads to a sensor board. */
+  confirm?(): void;
 }
 
 /** Makes one attempt to open the device. Rejects with a one-line message that says what to do. */

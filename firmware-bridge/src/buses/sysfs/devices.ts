@@ -188,6 +188,15 @@ export function settingFor(device: KernelDevice, devices: readonly KernelDevice[
   return isUnique ? device.name : device.place;
 }
 
+/** Returns a chip's place, or its name if another chip shares that place, as in an MS8607. */
+export function lastingNameOf(
+  device: KernelDevice,
+  devices: readonly KernelDevice[],
+): string | undefined {
+  const isUnique = (name: string) => devices.filter(({ names }) => names.includes(name)).length === 1;
+  return [device.place, device.name].find(isUnique);
+}
+
 /**
  * Returns the device that matches the `wanted` setting. Without one, it looks for a room sensor, or
  * else for any usable chip. Unless there is exactly one match, it throws an error that lists the

@@ -55,8 +55,8 @@ const serialPath = v.pipe(
     PATH_ALLOWED,
   ),
   v.description(
-    "The serial port that the board is connected to. For USB, use its path in " +
-      "`/dev/serial/by-path`, because other names can pass to another board.",
+    "The serial port that the board is connected to. A USB board with a name such as " +
+      "`/dev/ttyUSB0` is pinned to the socket from which it sends its first reading.",
   ),
   v.examples([PATH_EXAMPLE]),
 );
@@ -282,9 +282,9 @@ export const SENSOR_PLATFORMS = {
         ),
       ),
     },
-    create: async ({ device }, { hardware }) => {
+    create: async ({ device }, { hardware, lastingNames }) => {
       const { IioDriver } = await import("./iio.ts");
-      return new IioDriver(hardware.files, device, hardware.air);
+      return new IioDriver(hardware.files, device, hardware.air, lastingNames);
     },
   }),
   w1: platform({
@@ -307,9 +307,11 @@ export const SENSOR_PLATFORMS = {
     },
     create: async (config, deps) => {
       const { createSerialSensor } = await import("../serial.ts");
-      const open =
-        deps.openSerial?.(config) ??
-        (await import("../../buses/serial/serial-port.ts")).serialPort(config);
+      const { lastingPort } = await import("../../buses/serial/lasting-port.ts");
+      const openSerial =
+        deps.openSerial ?? (await import("../../buses/serial/serial-port.ts")).serialPort;
+      const portAt = (path: string) => openSerial({ path, baud: config.baud });
+      const open = lastingPort(config.path, portAt, deps.hardware.files, deps.lastingNames);
       return createSerialSensor(config, open, deps);
     },
   }),

@@ -11,13 +11,17 @@ import {
   type KernelChannel,
   type KernelDevice,
   kernelDevices,
+  lastingNameOf,
 } from "../../buses/sysfs/devices.ts";
 import type { SensorFiles } from "../../buses/sysfs/port.ts";
 import { rounded } from "../filters/filter-stages.ts";
+import type { LastingNames } from "../lasting-names.ts";
 import type { Measurement, MissingKind, PolledDriver } from "../polled-sensor.ts";
 
 /** Values are rounded to remove the floating-point noise that scaling adds. */
 const DECIMALS = 6;
+/** Matches the names that the kernel hands out in order of arrival. */
+const NUMBERED = /^(?:iio:device|hwmon)\d+$/;
 
 /**
  * `wanted` is the `device` setting. It can be undefined if there is only one suitable chip. The
@@ -30,6 +34,7 @@ export class IioDriver implements PolledDriver {
     private readonly files: SensorFiles,
     private readonly wanted: string | undefined,
     private readonly air?: Air,
+    private readonly lastingNames?: LastingNames,
   ) {}
 
   /** Returns the kinds of reading that failed in the last measurement, with the reasons. */
@@ -41,7 +46,7 @@ export class IioDriver implements PolledDriver {
   async measure(): Promise<readonly Measurement[]> {
     // We look the device up every time, because its number in sysfs can change, and because its
     // folder is incomplete while the kernel is adding it.
-    const device = chooseDevice(await kernelDevices(this.files), this.wanted);
+    const device = await this.findDevice();
     const { name, channels } = device;
 
     const values: Measurement[] = [];
@@ -69,6 +74,18 @@ export class IioDriver implements PolledDriver {
     const [fault] = faults;
     if (values.length === 0 && fault !== undefined) throw new DiagnosisError(fault.reason);
     return values;
+  }
+
+  /** Finds the chip. If the settings name it by its number, it is pinned to where it is now. */
+  private async findDevice(): Promise<KernelDevice> {
+    const { wanted, lastingNames } = this;
+    const devices = await kernelDevices(this.files);
+    if (wanted === undefined || !NUMBERED.test(wanted)) return chooseDevice(devices, wanted);
+
+    const device = chooseDevice(devices, lastingNames?.get(wanted) ?? wanted);
+    const lastingName = lastingNameOf(device, devices);
+    if (lastingName !== undefined) lastingNames?.pin(wanted, lastingName);
+    return device;
   }
 
   /** Returns a channel's value in our unit, or a message that says why there is none. */

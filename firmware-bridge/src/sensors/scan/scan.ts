@@ -2,6 +2,7 @@
 // I2C chips and USB serial ports. The scan is deliberately cautious, because a command sent to the
 // wrong chip could switch a relay. See "Drivers" in docs/internals/devices.md.
 
+import { BY_ID, BY_PATH, linksIn } from "../../buses/serial/port-links.ts";
 import { diagnose } from "#base/problems/diagnoses";
 import { type Diagnosis, DiagnosisError } from "#base/problems/diagnosis";
 import { diagnosisOfError } from "#base/problems/fault-error";
@@ -318,10 +319,6 @@ function unknownChip(address: number): ScannedI2cChip {
   return { address, chip: diagnose("found-perhaps", { chip }), overlay };
 }
 
-const BY_ID = "/dev/serial/by-id";
-const BY_PATH = "/dev/serial/by-path";
-const USB = /\busb/;
-
 interface SerialPort {
   /** The path that names the port's USB socket. */
   readonly path: string;
@@ -352,15 +349,4 @@ function readProduct(idPath: string): string {
     .slice(BY_ID.length + 1)
     .replace(/^usb-|-if\w\w(?:-port\d+)?$/g, "")
     .replace(/_+/g, " ");
-}
-
-/** Maps each device file to the first symbolic link in `folder` that points to it. */
-async function linksIn(files: SensorFiles, folder: string): Promise<Map<string, string>> {
-  const links = new Map<string, string>();
-  for (const name of await files.list(folder)) {
-    const path = `${folder}/${name}`;
-    const device = await files.resolve(path);
-    if (!links.has(device) && USB.test(name)) links.set(device, path);
-  }
-  return links;
 }
