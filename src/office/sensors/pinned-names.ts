@@ -21,7 +21,9 @@ export function lastingNamesOf(context: NodeContext, id: string): LastingNames {
     const rows = [...replica.origins()]
       .flatMap(({ origin }) => pinnedTable.row(replica, origin, id) ?? [])
       .filter(({ value }) => value.source === source)
-      .sort((a, b) => a.entry.stamp.wallMs - b.entry.stamp.wallMs || (a.origin < b.origin ? -1 : 1));
+      .sort(
+        (a, b) => a.entry.stamp.wallMs - b.entry.stamp.wallMs || (a.origin < b.origin ? -1 : 1),
+      );
     return rows.flatMap(({ value }) => value.pins).find((pin) => pin.name === name)?.lastingName;
   };
 

@@ -5,23 +5,20 @@ import { utf8 } from "#base/bytes/bytes";
 import { englishOf } from "#base/problems/diagnosis";
 import { deviceFault } from "#base/problems/fault-error";
 import { SeededRandom } from "#base/random";
+import { LINE_LENGTH_MAX } from "#base/readings/lines/read-line";
 import type { Passage } from "#base/readings/passage";
 import type { Reading } from "#base/readings/reading";
-import {
-  LINE_BYTES_MAX,
-  readSerialLine,
-  TextLines,
-} from "#firmware-bridge/buses/serial/serial-line";
+import { readSerialLine, TextLines } from "#firmware-bridge/buses/serial/serial-line";
 import { openingError } from "#firmware-bridge/buses/serial/serial-port";
 import { SerialDriver } from "#firmware-bridge/sensors/serial";
 import { MemoryDevice } from "../../support/fakes/byte-stream.ts";
 import { ManualClock, ManualTimers } from "../../support/manual-time.ts";
 import { settle } from "../../support/settle.ts";
 
-test("a line that is longer than 512 bytes is skipped", () => {
-  const fits = JSON.stringify("x".repeat(LINE_BYTES_MAX - 2));
+test("a line that is longer than the limit is skipped", () => {
+  const fits = JSON.stringify("x".repeat(LINE_LENGTH_MAX - 2));
   const lines = new TextLines();
-  assert.equal(fits.length, LINE_BYTES_MAX);
+  assert.equal(fits.length, LINE_LENGTH_MAX);
   assert.equal(lines.feed(utf8(`${fits}\r\n`))[0]?.type, "line");
 
   const feed = (text: string) =>
@@ -29,7 +26,7 @@ test("a line that is longer than 512 bytes is skipped", () => {
       .feed(utf8(text))
       .map((event) => (event.type === "line" ? Number(event.text) : event.reason));
   assert.deepEqual(feed(`${fits} \n1\n`), ["too long", 1]);
-  assert.deepEqual(feed("y".repeat(5_000)), ["too long"]);
+  assert.deepEqual(feed("y".repeat(2 * LINE_LENGTH_MAX)), ["too long"]);
   assert.deepEqual(feed("yy\n2\n"), [2]);
   assert.deepEqual(feed("\ufeff3\r4\r\n\n  \n\t5\n"), [3, 4, 5], "old line ends, blank lines");
 });

@@ -91,7 +91,9 @@ test("only a sensor that Zigbee2MQTT doesn't retain yet is changed", async (cont
 });
 
 test("a request for retain is repeated until it takes effect, but seldom", async (context) => {
-  const { office, zigbee } = await startOffice(context, { devices: { [WINDOW]: { retain: true } } });
+  const { office, zigbee } = await startOffice(context, {
+    devices: { [WINDOW]: { retain: true } },
+  });
   zigbee.isListening = false;
   await office.run(MINUTE_MS);
   assert.deepEqual(zigbee.requested, [LEAK]);

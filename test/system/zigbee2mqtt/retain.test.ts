@@ -40,7 +40,14 @@ test("a leak during an outage is alerted if nobody has set retain", { skip }, as
   // The sensors are added before the broker, so they run as those of an updated office do.
   for (const name of ["thermometer", "window", "leak"] as const) {
     const discovery_id = `zigbee2mqtt_0x00124b000000000${NAMES.indexOf(name) + 1}`;
-    const added = await pi.cli("devices", "add", "mqtt_sensor", `discovery_id=${discovery_id}`, "--name", name);
+    const added = await pi.cli(
+      "devices",
+      "add",
+      "mqtt_sensor",
+      `discovery_id=${discovery_id}`,
+      "--name",
+      name,
+    );
     assert.equal(added.code, 0, JSON.stringify(added));
   }
   for (const words of guideCalls("watercooler", "mqtt.url")) await pi.cli(...words);

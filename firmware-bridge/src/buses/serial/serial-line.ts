@@ -6,7 +6,7 @@ import { isAlarmKind } from "#base/readings/kind";
 import { type CurrentReading, readCurrentLine } from "#base/readings/lines/current";
 import { type LineError, lineError } from "#base/readings/lines/line-error";
 import type { HasDelivered } from "#base/readings/lines/parsed-line";
-import type { LineOptions } from "#base/readings/lines/read-line";
+import { LINE_LENGTH_MAX, type LineOptions } from "#base/readings/lines/read-line";
 import { type Passage, passageCounts } from "#base/readings/passage";
 import { isName } from "#base/readings/reading";
 import { mappingOf } from "#base/settings/values";
@@ -88,9 +88,6 @@ export function forLog(value: unknown): string {
     .slice(0, TEXT_CHARS_MAX);
 }
 
-/** The longest line, excluding its line ending. See the serial protocol in docs/wiring.md. */
-export const LINE_BYTES_MAX = 512;
-
 const NEWLINE = 0x0a;
 const RETURN = 0x0d;
 /** Ignored at the start of a line: tab, space, and the NUL that a port may emit as it opens. */
@@ -111,7 +108,7 @@ export type LineEvent =
  * It skips a line that is too long up to the next line end. Empty lines are ignored.
  */
 export class TextLines {
-  private readonly buffer = new Uint8Array(LINE_BYTES_MAX);
+  private readonly buffer = new Uint8Array(LINE_LENGTH_MAX);
   private length = 0;
   private state: "reading" | "discarding" = "reading";
 
@@ -155,5 +152,5 @@ function parse(line: Uint8Array): LineEvent {
 }
 
 function latin1(bytes: Uint8Array): string {
-  return String.fromCharCode(...bytes);
+  return Array.from(bytes, (byte) => String.fromCharCode(byte)).join("");
 }

@@ -193,7 +193,8 @@ export function lastingNameOf(
   device: KernelDevice,
   devices: readonly KernelDevice[],
 ): string | undefined {
-  const isUnique = (name: string) => devices.filter(({ names }) => names.includes(name)).length === 1;
+  const isUnique = (name: string) =>
+    devices.filter(({ names }) => names.includes(name)).length === 1;
   return [device.place, device.name].find(isUnique);
 }
 

@@ -2,7 +2,6 @@
 // I2C chips and USB serial ports. The scan is deliberately cautious, because a command sent to the
 // wrong chip could switch a relay. See "Drivers" in docs/internals/devices.md.
 
-import { BY_ID, BY_PATH, linksIn } from "../../buses/serial/port-links.ts";
 import { diagnose } from "#base/problems/diagnoses";
 import { type Diagnosis, DiagnosisError } from "#base/problems/diagnosis";
 import { diagnosisOfError } from "#base/problems/fault-error";
@@ -14,6 +13,7 @@ import type { Hardware } from "../../buses/hardware.ts";
 import type { I2cAccess, I2cPlace, IdentifiedChip } from "../../buses/i2c/driver.ts";
 import { hexOf, type I2cBus, I2cError } from "../../buses/i2c/port.ts";
 import { i2cBuses, removeMultiplexerDuplicates, whyI2cIsOff } from "../../buses/i2c-buses.ts";
+import { BY_ID, BY_PATH, linksIn } from "../../buses/serial/port-links.ts";
 import {
   type ChipUse,
   describeChip,
