@@ -78,7 +78,7 @@ test("a serial sensor on a real terminal survives garbage and being unplugged", 
       });
     await sayUntilRead("noise", "sound", 41.5);
 
-    await say(`${"x".repeat(3_000)}\nnot json\n{"sensor":"a","kind":"smell","value":1}\n`);
+    await say(`${"x".repeat(70_000)}\nnot json\n{"sensor":"a","kind":"smell","value":1}\n`);
     await say('{"sensor":"air","kind":"co2","value":612}\n');
     await until("the reading after garbage", () => readings.at(-1)?.value === 612);
     assert.deepEqual(

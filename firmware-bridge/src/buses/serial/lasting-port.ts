@@ -32,13 +32,16 @@ export function lastingPort(
     if (socket !== undefined) return portAt(socket)(events);
 
     const stream = await portAt(path)(events);
-    let pinning: Promise<void> | undefined;
+    let isConfirmed = false;
     return {
       close: () => stream.close(),
       confirm: () => {
+        if (isConfirmed) return;
+
+        isConfirmed = true;
         // After a failure, the next reading tries again.
-        pinning ??= pinSocket().catch(() => {
-          pinning = undefined;
+        pinSocket().catch(() => {
+          isConfirmed = false;
         });
       },
     };
