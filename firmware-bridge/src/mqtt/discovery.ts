@@ -18,6 +18,7 @@ import { SECOND_MS } from "#base/time/time";
 import type { ActuatorDeps } from "../actuators/driver.ts";
 import { type Channel, DISCOVERY_TEXT_MAX, parseDiscovery } from "./discovery-message.ts";
 import { MqttDevice, matchesTopic } from "./mqtt-device.ts";
+import { readBridgeConfig } from "./zigbee-retain.ts";
 
 export type DiscoveryDeps = Pick<ActuatorDeps, "openBroker" | "clock" | "timers">;
 
@@ -64,6 +65,8 @@ const running = new WeakMap<object, MqttDiscovery>();
 /** All of a Pi's followers share one instance, which closes when the last follower leaves. */
 export class MqttDiscovery {
   readonly devices = new Map<string, MqttDevice>();
+  /** The configuration of each Zigbee2MQTT with a followed leak or contact sensor, by its topic. */
+  readonly bridgeConfigs = new Map<string, unknown>();
   /** Why the last attempt to connect has failed. */
   failure: Fault | undefined;
   /** Whether announcements were dropped, because there are too many. */
@@ -127,6 +130,7 @@ export class MqttDiscovery {
     this.url = url;
     this.prefix = prefix;
     this.devices.clear();
+    this.bridgeConfigs.clear();
     this.deviceByDiscoveryTopic.clear();
     this.size = 0;
     this.isFull = false;
@@ -162,7 +166,10 @@ export class MqttDiscovery {
 
     const byTopic = new Map<string, Set<MqttDevice>>();
     for (const [id, device] of this.devices) {
-      for (const topic of device.topics) {
+      const infoTopic = device.retainOption?.infoTopic;
+      if (infoTopic !== undefined && followers.has(id)) topics.add(infoTopic);
+
+      for (const topic of device.channels.flatMap((channel) => channel.topic ?? [])) {
         byTopic.set(topic, (byTopic.get(topic) ?? new Set()).add(device));
         if (followers.has(id) || followers.has(undefined)) topics.add(topic);
       }
@@ -193,7 +200,10 @@ export class MqttDiscovery {
     } else if (message.topic.startsWith(this.prefix) && message.topic.endsWith("/config")) {
       this.handleAnnouncement(message);
     } else {
-      const { byTopic, followers, wildcards } = this.routes();
+      const { byTopic, followers, wildcards, topics: subscribed } = this.routes();
+      const config = subscribed.has(message.topic) ? readBridgeConfig(message) : undefined;
+      if (config !== undefined) this.bridgeConfigs.set(message.topic, config);
+
       const topics = [
         message.topic,
         ...wildcards.filter((filter) => matchesTopic(filter, message.topic)),

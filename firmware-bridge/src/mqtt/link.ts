@@ -109,9 +109,11 @@ export class DiscoveredLink {
 
   /** Asks Zigbee2MQTT to retain the state of a leak or contact sensor, unless it does already. */
   requestRetain(): void {
-    if (this.discovery.failure !== undefined) return;
+    const option = this.device?.retainOption;
+    if (option === undefined || this.discovery.failure !== undefined) return;
 
-    const request = this.device?.retainOption?.takeRequest(this.deps.clock.monotonicMs());
+    const config = this.discovery.bridgeConfigs.get(option.infoTopic);
+    const request = option.takeRequest(config, this.deps.clock.monotonicMs());
     // A failure needs no handling, because the request is repeated until it has taken effect.
     if (request) this.discovery.publish(request.topic, request.text).catch(() => {});
   }

@@ -98,12 +98,6 @@ export class MqttDevice {
     if (option?.infoTopic !== this.retainOption?.infoTopic) this.retainOption = option;
   }
 
-  /** The topics on which the device's reports and options arrive. */
-  get topics(): readonly string[] {
-    const topics = [...this.channels.map(({ topic }) => topic), this.retainOption?.infoTopic];
-    return topics.filter((topic) => topic !== undefined);
-  }
-
   /** Forgets the reports after a loss of the connection. */
   markDisconnected(): void {
     this.isAnnounced = false;
@@ -178,7 +172,6 @@ export class MqttDevice {
     const { topic, text, isRetained } = message;
     const atMs = this.clock.monotonicMs();
     const json = jsonOf(message);
-    if (topic === this.retainOption?.infoTopic) this.retainOption.hear(json);
 
     const texts = new Map<Channel, string>();
     for (const channel of this.channels.filter((candidate) =>

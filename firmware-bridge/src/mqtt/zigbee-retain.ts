@@ -5,15 +5,21 @@
 // Zigbee2MQTT publishes its whole configuration on `BASE/bridge/info`. We only send a request while
 // that configuration lacks the option, because each request makes it publish all its devices again.
 
+import type { BrokerText } from "#base/device-broker";
+import { parseJson } from "#base/text/json";
 import { MINUTE_MS, type Millis } from "#base/time/time";
 import { type DiscoveryMessage, fieldsOf } from "./discovery-message.ts";
 
 /** A request is repeated after this time, because Zigbee2MQTT may have been stopped. */
 const ASK_AGAIN_MS = 5 * MINUTE_MS;
 
-/** Follows the option `retain` of one Zigbee device. */
+/** Returns Zigbee2MQTT's configuration, or undefined if the message is about something else. */
+export function readBridgeConfig({ topic, text }: BrokerText): unknown {
+  return topic.endsWith("/bridge/info") ? fieldsOf(parseJson(text)).config : undefined;
+}
+
+/** Turns on the option `retain` of one Zigbee device. */
 export class RetainOption {
-  private state: "unknown" | "off" | "on" = "unknown";
   private askedMs: Millis = Number.NEGATIVE_INFINITY;
 
   /** Returns undefined unless the announcement is about a device of Zigbee2MQTT. */
@@ -33,16 +39,17 @@ export class RetainOption {
     return `${this.bridgeTopic}/info`;
   }
 
-  /** Takes in a message on `infoTopic`. A device's own option overrides the one for all devices. */
-  hear(info: unknown): void {
-    const { devices, device_options } = fieldsOf(fieldsOf(info).config);
-    const own = fieldsOf(fieldsOf(devices)[this.address]);
-    this.state = (own.retain ?? fieldsOf(device_options).retain) === true ? "on" : "off";
-  }
+  /**
+   * Returns the request that turns the option on, if one should be sent now. `config` is the result
+   * of `readBridgeConfig` for the last message on `infoTopic`.
+   */
+  takeRequest(config: unknown, nowMs: Millis): Pick<BrokerText, "topic" | "text"> | undefined {
+    if (config === undefined || nowMs - this.askedMs < ASK_AGAIN_MS) return undefined;
 
-  /** Returns the request that turns the option on, if one should be sent now. */
-  takeRequest(nowMs: Millis): { readonly topic: string; readonly text: string } | undefined {
-    if (this.state !== "off" || nowMs - this.askedMs < ASK_AGAIN_MS) return undefined;
+    // A device's own option overrides the one for all devices.
+    const { devices, device_options } = fieldsOf(config);
+    const own = fieldsOf(fieldsOf(devices)[this.address]);
+    if ((own.retain ?? fieldsOf(device_options).retain) === true) return undefined;
 
     this.askedMs = nowMs;
     return {

@@ -102,3 +102,15 @@ test("a request for retain is repeated until it takes effect, but seldom", async
   await office.run(11 * MINUTE_MS);
   assert.deepEqual(zigbee.requested, [LEAK, LEAK]);
 });
+
+test("a sensor that is paired later is retained too", async (context) => {
+  const { office, pi, zigbee } = await startOffice(context);
+  await office.run(10 * SECOND_MS);
+
+  announceZigbee(office.broker, 7, "later", LEAK_SENSOR);
+  await pi.addDevices({
+    sensors: [{ name: "later", platform: "mqtt_sensor", discovery_id: zigbeeId(7) }],
+  });
+  await office.run(10 * SECOND_MS);
+  assert.equal(zigbee.requested.at(-1), zigbeeAddress(7));
+});

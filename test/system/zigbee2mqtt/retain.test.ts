@@ -31,7 +31,6 @@ test("a leak during an outage is alerted if nobody has set retain", { skip }, as
     const message = JSON.parse(String(payload));
     if (topic.endsWith("/info")) devices = message.config.devices;
     else isWet = message.water_leak;
-    if (topic.endsWith("/info")) console.log("INFO BYTES", payload.length);
   });
   await client.subscribeAsync(["zigbee2mqtt/bridge/info", "zigbee2mqtt/leak"]);
   const listRetained = () =>

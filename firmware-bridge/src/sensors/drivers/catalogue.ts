@@ -55,8 +55,8 @@ const serialPath = v.pipe(
     PATH_ALLOWED,
   ),
   v.description(
-    "The serial port that the board is connected to. A USB board with a name such as " +
-      "`/dev/ttyUSB0` is pinned to the socket from which it sends its first reading.",
+    "The serial port that the board is connected to. A USB board is pinned to the socket " +
+      "from which it sends its first reading, unless the path includes its serial number.",
   ),
   v.examples([PATH_EXAMPLE]),
 );
