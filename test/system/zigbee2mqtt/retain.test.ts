@@ -58,8 +58,8 @@ test("a leak during an outage is alerted if nobody has set retain", { skip }, as
   await pi.up();
 
   await until("the leak is alerted", async () => {
-    const alerts = await pi.get<Problem[]>("/v1/alerts");
-    return alerts?.some(({ severity, room }) => severity === "critical" && room === "lab");
+    const alerts = (await pi.get<Problem[]>("/v1/alerts")) ?? [];
+    return alerts.some(({ severity, room }) => severity === "critical" && room === "lab");
   });
   assert.deepEqual(listRetained().sort(), ["leak", "window"]);
 });
