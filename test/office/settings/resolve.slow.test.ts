@@ -74,7 +74,7 @@ const mistakes: readonly (readonly [yaml: string, says: RegExp])[] = [
   ["mqtt: { discovery: /ha }", /^The setting "mqtt\.discovery" .*a topic that has no/],
   [
     "mqtt: { targets: never }",
-    /^The setting "mqtt\.targets" can't be "never"\. .*one of write, read/,
+    /^The setting "mqtt\.targets" can't be "never"\. .*one of visitor, write, read/,
   ],
   ["mqtt: { ca: /etc/shadow }", /^The setting "mqtt\.ca" .*a certificate in PEM format/],
   [
