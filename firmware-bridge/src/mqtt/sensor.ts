@@ -89,10 +89,11 @@ export class MqttSensor implements WirelessDriver {
 
       // If a device only reports changes, its old contact or leak report is valid while it is
       // online. An old leak report is also passed on when it arrives, and is marked as `isCached`
-      // below.
+      // below. An old report of an open window counts too, because it can only pause the heating.
       const isStillValid = !isPeriodic && device.isOnline;
       if (isAlarmKind(channel.role)) return isStillValid || channels.includes(channel);
-      return channel.role === "contact" && isStillValid;
+      if (channel.role !== "contact") return false;
+      return isStillValid || (channels.includes(channel) && device.valueOf(channel) === 0);
     };
 
     const values = sensors.filter(isUsable).flatMap((channel): Measurement | Measurement[] => {

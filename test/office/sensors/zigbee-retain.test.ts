@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
+import type { RoomDocument } from "#office/rooms/schemas";
 import "#firmware-bridge/mqtt/sensor";
 import type { Problem } from "#base/problems/problem";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
@@ -80,6 +81,22 @@ test("a Zigbee leak that begins while no Pi is running is alerted afterwards", a
   const alerts = await pi.call<Problem[]>("GET /v1/alerts");
   assert.equal(alerts.filter(({ severity }) => severity === "critical").length, 1);
   assert.deepEqual(zigbee.requested.toSorted(), [LEAK, WINDOW]);
+});
+
+test("a Zigbee window that is opened while no Pi is running is open afterwards", async (context) => {
+  const { office, pi, zigbee } = await startOffice(context);
+  await office.run(20 * SECOND_MS);
+  zigbee.report(WINDOW, { contact: true });
+  await office.run(10 * SECOND_MS);
+  const readContact = async () =>
+    (await pi.call<RoomDocument>("GET /v1/rooms/lab")).readings.contact?.value;
+  assert.equal(await readContact(), true);
+
+  pi.kill();
+  zigbee.report(WINDOW, { contact: false });
+  await pi.start();
+  await office.run(30 * SECOND_MS);
+  assert.equal(await readContact(), false);
 });
 
 test("only a sensor that Zigbee2MQTT doesn't retain yet is changed", async (context) => {
