@@ -13,7 +13,15 @@ import type { Millis } from "#base/time/time";
 import type { NodeContext } from "#mesh/node-context";
 import { ONLY } from "#mesh/tables/keys";
 import { silentNodes } from "#office/nodes/contact";
-import { answeredTable, type LogEntry, type LogRecord, logTable, systemsTable } from "./tables.ts";
+import { joinPages, keyOfPage, splitEntry } from "./notifications/pages.ts";
+import {
+  answeredTable,
+  type LogEntry,
+  type LogRecord,
+  logTable,
+  PAGES_MAX,
+  systemsTable,
+} from "./tables.ts";
 
 /** The length of an ID in hexadecimal digits, which gives 128 bits. */
 const ID_DIGITS = 32;
@@ -124,7 +132,7 @@ export class IntegrationRecords {
   /** Returns all nodes' entries under a key. */
   readLog(key: string): readonly LogEntry[] {
     return [...this.context.replica.origins()].flatMap((state) => {
-      const record = logTable.valueIn(state, key);
+      const record = joinPages((page) => logTable.valueIn(state, keyOfPage(key, page)));
       return record === undefined ? [] : { ...record, by: state.origin };
     });
   }
@@ -138,13 +146,17 @@ export class IntegrationRecords {
    * Saves an entry to disk immediately. If that fails, as on a full disk, it is written as
    * "batched", which replicates it without waiting for the disk, so that the other Pis keep it.
    */
-  writeLog(key: string, record: LogRecord): void {
-    const saved = logTable.set(this.context, key, record);
-    if (!saved.ok) logTable.set(this.context, key, record, "batched");
+  writeLog(key: string, entry: LogRecord): void {
+    const pages = splitEntry(entry);
+    for (const [page, record] of pages.entries()) {
+      const saved = logTable.set(this.context, keyOfPage(key, page), record);
+      if (!saved.ok) logTable.set(this.context, keyOfPage(key, page), record, "batched");
+    }
+    this.deletePages(key, pages.length);
   }
 
   deleteLog(key: string): void {
-    logTable.delete(this.context, key);
+    this.deletePages(key, 0);
   }
 
   /**
@@ -154,7 +166,8 @@ export class IntegrationRecords {
   pruneLog(keys: readonly string[]): void {
     const hasEntry = (key: string) => this.readLog(key).length > 0;
     for (const { key } of logTable.rowsIn(this.context.replica.state(this.self))) {
-      if (!keys.includes(key) && keys.every(hasEntry)) this.deleteLog(key);
+      const isUsed = keys.some((used) => key.startsWith(used));
+      if (!isUsed && keys.every(hasEntry)) logTable.delete(this.context, key);
     }
   }
 
@@ -188,6 +201,12 @@ export class IntegrationRecords {
 
   stop(): void {
     this.isStopped = true;
+  }
+
+  private deletePages(key: string, fromPage: number): void {
+    for (let page = fromPage; page < PAGES_MAX; page++) {
+      logTable.delete(this.context, keyOfPage(key, page));
+    }
   }
 
   private claimOf(node: NodeId, id: string): readonly QuestionClaim[] {

@@ -50,6 +50,8 @@ export const REPLACED_MAX = 128;
 export const ALERT_ID_BYTES_MAX = 240;
 export const FIRING_BYTES_MAX = 4_800;
 export const RECEIPTS_MAX = 600;
+/** An entry's firing alerts can fill this many records, which is enough for 200 of the longest IDs. */
+export const PAGES_MAX = 12;
 
 /** Packs 32-bit hashes into four bytes each. All supported processors are little-endian. */
 export const receiptsField = mapped(
@@ -88,7 +90,7 @@ export interface LogEntry extends LogRecord {
   readonly by: NodeId;
 }
 
-/** The notification log. See `notifications/log.ts`. */
+/** The notification log. See `notifications/log.ts` and `notifications/pages.ts`. */
 export const logTable = singleWriterTable({
   name: "notification-log",
   key: idKey,

@@ -13,8 +13,8 @@ import type { IntegrationContext } from "#integrations/context";
 import { AlertText } from "#integrations/notifications/alert-text";
 import { Conditions } from "#integrations/notifications/conditions";
 import { decide } from "#integrations/notifications/decide";
-import type { FiringAlert } from "#integrations/notifications/log";
 import { type Notifier, sanitiseLine } from "#integrations/notifications/notifier";
+import type { FiringAlert } from "#integrations/notifications/pages";
 import type { Episode, EpisodeRow } from "#office/alerts/history/episodes";
 import { problemTitle } from "#office/alerts/shared/title";
 import { pattern } from "../support/catalogue-texts.ts";
@@ -112,6 +112,7 @@ function destination(to: Partial<Notifier> = {}, language = "en") {
       const decision = decide({
         severity: "warning",
         destination: notifier,
+        roomFilters: [notifier.rooms],
         alerts: alerts.list(),
         episodes,
         office: context.services.alerts,

@@ -63,12 +63,12 @@ export class LoneSender {
   private poll = () => {};
 
   constructor(destination: Partial<Notifier> = {}) {
-    this.dispatcher = this.startDispatcher(destination);
+    this.dispatcher = this.startDispatcher([destination]);
   }
 
-  /** Changes the destination's settings. As on a real Pi, only the log is kept. */
-  configure(destination: Partial<Notifier>): void {
-    this.dispatcher = this.startDispatcher(destination);
+  /** Replaces the destinations' settings. As on a real Pi, only the log is kept. */
+  configure(...destinations: readonly Partial<Notifier>[]): void {
+    this.dispatcher = this.startDispatcher(destinations);
   }
 
   /** Lets time pass while exactly these alerts fire, and returns a summary of each delivery. */
@@ -112,9 +112,9 @@ export class LoneSender {
       .map(({ alert, startMs }) => ({ ...alert, started_at: new Date(startMs).toISOString() }));
   }
 
-  private startDispatcher(destination: Partial<Notifier>): Dispatcher {
+  private startDispatcher(destinations: readonly Partial<Notifier>[]): Dispatcher {
     const context = this.createContext();
-    const notifier: Notifier = {
+    const defaults: Notifier = {
       id: () => "address",
       name: "webhook",
       settingsId: "webhook",
@@ -122,9 +122,9 @@ export class LoneSender {
       rooms: [],
       kinds: [],
       send: async (message) => this.receive(message),
-      ...destination,
     };
-    const dispatcher = new Dispatcher(context, [notifier]);
+    const notifiers = destinations.map((destination) => ({ ...defaults, ...destination }));
+    const dispatcher = new Dispatcher(context, notifiers);
     context.records.publishSystems({ ...dispatcher.listSystems(), outcomes: [] });
     dispatcher.start();
     return dispatcher;

@@ -9,7 +9,8 @@ import {
   readSent,
   selectCurrent,
 } from "#integrations/notifications/log";
-import { type LogEntry, logTable, REPLACED_MAX } from "#integrations/tables";
+import { joinPages, splitEntry } from "#integrations/notifications/pages";
+import { ALERT_ID_BYTES_MAX, type LogEntry, logTable, REPLACED_MAX } from "#integrations/tables";
 import { VALUE_BYTES_MAX } from "#mesh/protocol/replica/entry";
 import { idOf } from "../support/example-views.ts";
 
@@ -100,19 +101,25 @@ test("a new address keeps the receipts, but hasn't heard of the firing alerts", 
   assert.deepEqual([sent.firing.size, [...sent.receipts]], [0, [7]]);
 });
 
-test("the largest record fits into an entry", () => {
-  const receipts = Array.from({ length: 1_000 }, (_, index) => index);
-  for (const length of [1, 200]) {
+test("each page of the largest entry fits into a record", () => {
+  const receipts = Array.from({ length: 4_000 }, (_, index) => index);
+  for (const length of [1, ALERT_ID_BYTES_MAX]) {
     const firing = receipts.map((index) => ({
       id: `${index}`.padEnd(length),
       repeatAtMs: 2 ** 48,
     }));
     const entry = buildNextEntry([], OWNER, { firing, receipts }, 0.999);
     const sent = readSent([{ ...entry, by: idOf(1) }], OWNER.address);
-    assert.ok(sent.firing.size > 20);
+    assert.ok(sent.firing.size >= 200);
     assert.equal(canAdd(sent, "another".padEnd(length)), false);
 
     const replaces = Array<number>(REPLACED_MAX).fill(2 ** 32);
-    assert.ok(logTable.encode({ ...entry, replaces }).length <= VALUE_BYTES_MAX);
+    const pages = splitEntry({ ...entry, replaces });
+    for (const page of pages) assert.ok(logTable.encode(page).length <= VALUE_BYTES_MAX);
+    assert.deepEqual(joinPages((page) => pages[page])?.firing, entry.firing);
+
+    // Version 0.9.0 only replaces the first page, and may run for a while after a rollback.
+    const replaced = [buildNextEntry([], OWNER, {}, 0.5), ...pages.slice(1)];
+    assert.deepEqual(joinPages((page) => replaced[page])?.firing, []);
   }
 });

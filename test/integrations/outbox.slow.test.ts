@@ -5,6 +5,7 @@ import test, { type TestContext } from "node:test";
 import { createTransport } from "nodemailer";
 import { MINUTE_MS } from "#base/time/time";
 import { create, type HeartbeatContext } from "#integrations/heartbeat/heartbeat";
+import { AlertText } from "#integrations/notifications/alert-text";
 import { URL_INTEGRATIONS } from "#integrations/start";
 import { until } from "../support/until.ts";
 import { officeOf } from "./alert-office.ts";
@@ -18,7 +19,7 @@ async function startOffice(context: TestContext, count: number) {
   const mesh = await officeOf(context, count, ["critical"]);
   const { office, nodes, after } = mesh;
   const { pi } = nodes.at(-1) ?? assert.fail();
-  const sensors = ["sink", "a", "b", "c"].map((id) => ({
+  const sensors = ["sink", ..."abcdefg"].map((id) => ({
     platform: "push",
     id,
     name: id,
@@ -43,6 +44,8 @@ async function startOffice(context: TestContext, count: number) {
   };
   return { ...mesh, pi, report, leakBriefly, disconnect, reconnect };
 }
+
+type Office = Awaited<ReturnType<typeof startOffice>>;
 
 test("a short leak on a Pi that is cut off is sent, even after a power cut", async (context) => {
   const { office, nodes, pi, leakBriefly, disconnect, reconnect, powerCut } = await startOffice(
@@ -93,11 +96,11 @@ test("flapping sensors share one summary, and don't push another leak out", asyn
   const { leakBriefly, disconnect, reconnect } = await startOffice(context, 1);
   disconnect();
   await leakBriefly();
-  for (const sensor of "abc".repeat(45)) await leakBriefly(sensor);
+  for (const sensor of "abcdefg".repeat(41)) await leakBriefly(sensor);
 
   const [summary = "", ...others] = (await reconnect()).split("|");
   assert.match(summary, /It began on/);
-  assert.match(summary, /raised 33 times/);
+  assert.match(summary, /raised 36 times/);
   assert.equal(others.length, 1);
 });
 
@@ -135,12 +138,17 @@ test("changing a destination's rooms loses neither a waiting leak nor an all-cle
 test("adding a room to a destination doesn't bring up that room's past", async (context) => {
   const { pi, after, leakBriefly } = await startOffice(context, 1);
   const limitTo = (...rooms: string[]) =>
-    pi.setOffice({ notifications: [{ to: "mattermost", events: ["critical"], rooms }] });
+    pi.setOffice({
+      notifications: [
+        { to: "mattermost", events: ["critical"], rooms },
+        { to: "mattermost", channel: "cooks", events: ["critical"], rooms: ["kitchen"] },
+      ],
+    });
 
   await limitTo("room-1");
   await after(1);
   await leakBriefly();
-  assert.deepEqual(await after(1), []);
+  assert.equal((await after(3)).length, 2, "only the kitchen's team gets the alarm and its end");
 
   await limitTo("room-1", "kitchen");
   assert.deepEqual(await after(3), []);
@@ -174,20 +182,83 @@ test("a corrected recipient gets what was waiting, but an added one doesn't", as
   assert.deepEqual(received, ["ana"]);
 });
 
-test("the heartbeat pauses until a leak is delivered or silenced", async (context) => {
-  const { pi, after, report, disconnect, reconnect } = await startOffice(context, 2);
+/** Sets a heartbeat URL, and returns a function that says whether the URL is being requested. */
+async function startHeartbeat(context: TestContext, { pi, after }: Office) {
   const ping = context.mock.fn(async () => ({ status: 200, body: "OK", headers: {} }));
   context.mock.method(URL_INTEGRATIONS, "heartbeat", async (node: HeartbeatContext) =>
     create(node, ping),
   );
-  const isBeating = async () => {
+  await pi.setOffice({ heartbeat: { url: "https://monitor.example/ping" } });
+
+  return async () => {
     await after(0.1);
     ping.mock.resetCalls();
     await after(2);
     return ping.mock.callCount() > 0;
   };
+}
 
-  await pi.setOffice({ heartbeat: { url: "https://monitor.example/ping" } });
+test("a leak is sent although the only destination follows another room", async (context) => {
+  const office = await startOffice(context, 2);
+  const { pi, after, report } = office;
+  const isBeating = await startHeartbeat(context, office);
+  await pi.setOffice({
+    notifications: [{ to: "mattermost", events: ["critical"], rooms: ["room-1"] }],
+  });
+
+  await report(true);
+  assert.match((await after(0.5)).join("|"), /^Critical: Kitchen: [^|]*$/);
+  assert.equal(await isBeating(), true);
+
+  await report(false);
+  assert.match((await after(3)).join("|"), /^Resolved: Kitchen: [^|]*$/);
+});
+
+test("the heartbeat pauses during a leak in an office without destinations", async (context) => {
+  const office = await startOffice(context, 2);
+  const isBeating = await startHeartbeat(context, office);
+  await office.pi.setOffice({ notifications: null });
+  assert.equal(await isBeating(), true);
+
+  await office.report(true);
+  assert.equal(await isBeating(), false);
+
+  await office.report(false);
+  await office.after(8);
+  assert.equal(await isBeating(), true);
+});
+
+test("frost in 200 rooms gets all its all-clears, even from another Pi", async (context) => {
+  const { office, nodes, after } = await officeOf(context, 2, ["critical"]);
+  const [sender, { pi }] = nodes;
+  const rooms = Array.from({ length: 200 }, (_, number) => `meeting-room-${number}`);
+  await pi.addDevices({
+    sensors: rooms.map((room) => ({ platform: "push", id: room, name: room, room })),
+  });
+  const measure = async (temperature: number) => {
+    for (const sensor of rooms) {
+      await pi.call("POST /v1/readings", { sensor, temperature });
+      await office.run(20);
+    }
+  };
+  const solved = context.mock.method(AlertText.prototype, "solved");
+
+  await measure(4);
+  assert.notDeepEqual(await after(3), []);
+  sender.pi.kill("powerCut");
+  await measure(8);
+  const lines = (await after(4)).flatMap((text) => text.replace(/^Resolved:\s/, "").split("\n"));
+
+  const cleared = solved.mock.calls.flatMap(({ result }) => result?.alerts ?? []);
+  assert.deepEqual(cleared.map(({ room }) => room).sort(), rooms.toSorted());
+  assert.ok(cleared.every(({ resolved_at }) => resolved_at !== null));
+  for (const line of lines) assert.match(line, /risk of frost/);
+});
+
+test("the heartbeat pauses until a leak is delivered or silenced", async (context) => {
+  const office = await startOffice(context, 2);
+  const { pi, report, disconnect, reconnect } = office;
+  const isBeating = await startHeartbeat(context, office);
   disconnect("refused");
   assert.equal(await isBeating(), true);
 

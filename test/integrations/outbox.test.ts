@@ -2,7 +2,8 @@
 
 import assert from "node:assert/strict";
 import test from "node:test";
-import type { Problem } from "#base/problems/problem";
+import { fault } from "#base/problems/fault";
+import { type Problem, problemOf, THE_OFFICE } from "#base/problems/problem";
 import { askedToWait, DELIVERED, type Delivery } from "#integrations/delivery";
 import { officeOf } from "./alert-office.ts";
 import { LEAK, LoneSender, NO_ANSWER, OFFLINE, STUFFY } from "./lone-sender.ts";
@@ -143,4 +144,67 @@ test("a failing destination is reported, and an alarm is undelivered until anyon
   assert.deepEqual(await stateWith(), [true, ["destination-failing"]]);
   assert.deepEqual(await stateWith("ana"), [false, ["destination-failing"]]);
   assert.deepEqual(await stateWith("ana", "ben"), [false, []]);
+});
+
+/** Returns a destination for one room's team, whose only recipient is named after the room. */
+const teamOf = (room: string) => ({ settingsId: room, recipients: [room], rooms: [room] });
+
+test("a critical alert in a room that no destination follows goes to all of them", async () => {
+  const pi = new LoneSender();
+  const warningsOnly = { ...teamOf("kitchen"), events: ["warning"] } as const;
+  pi.configure(teamOf("lab"), teamOf("hall"), warningsOnly);
+  assert.deepEqual(await pi.during(1, LEAK), ["alarm to lab", "alarm to hall"]);
+  assert.deepEqual(await pi.during(3), ["all-clear to lab", "all-clear to hall"]);
+
+  pi.configure(teamOf("lab"), teamOf("kitchen"));
+  assert.deepEqual(await pi.during(1, LEAK), ["alarm to kitchen"]);
+});
+
+test("a warning only passes a filter for other rooms if it belongs to no room", async () => {
+  const broken = fault("integrations-failing", { detail: "broken" });
+  const roomless = problemOf(broken, { subject: THE_OFFICE, room: "" });
+  const pi = new LoneSender(teamOf("lab"));
+  assert.deepEqual(await pi.during(5, STUFFY), []);
+  assert.deepEqual(await pi.during(5, STUFFY, roomless), ["alarm to lab"]);
+
+  const other = new LoneSender();
+  other.configure(teamOf("lab"), { ...teamOf("facilities"), rooms: [] });
+  assert.deepEqual(await other.during(5, roomless), ["alarm to facilities"]);
+});
+
+test("without a destination for it, a critical alert is undelivered for long enough to be noticed", async () => {
+  for (const destinations of [[], [{ events: ["warning"] } as const]]) {
+    const pi = new LoneSender();
+    pi.configure(...destinations);
+    const isUndeliveredAfter = async (minutes: number, ...alerts: readonly Problem[]) => {
+      await pi.during(minutes, ...alerts);
+      return pi.dispatcher.hasUndeliveredAlarm();
+    };
+    assert.equal(await isUndeliveredAfter(1, STUFFY), false);
+    assert.equal(await isUndeliveredAfter(1, LEAK), true);
+    assert.equal(await isUndeliveredAfter(8), true, "the monitoring service waits five minutes");
+    assert.equal(await isUndeliveredAfter(2), false);
+    assert.equal(await isUndeliveredAfter(20, LEAK), true);
+
+    pi.isSilenced = true;
+    assert.equal(await isUndeliveredAfter(0, LEAK), false);
+  }
+});
+
+test("each of 200 critical alerts gets its reminder and its all-clear", async () => {
+  const alerts = Array.from({ length: 200 }, (_, number) => ({
+    ...LEAK,
+    id: `room/meeting-room-${number}/rule/frost:thermometer-by-the-window-${number}`,
+  }));
+  const pi = new LoneSender();
+  assert.deepEqual(await pi.during(0.5, ...alerts), ["alarm"]);
+
+  pi.configure({});
+  pi.skip(240);
+  assert.deepEqual(await pi.during(0.5, ...alerts), ["reminder"]);
+  assert.deepEqual(await pi.during(3), ["all-clear"]);
+  assert.deepEqual(
+    pi.attempts.map((message) => message.alerts?.length),
+    [200, 200, 200],
+  );
 });

@@ -119,12 +119,9 @@ export function FirstSteps({ office }: { readonly office: LiveOffice }) {
   );
 }
 
-/** Whether a destination receives the critical alerts of all rooms, which it does by default. */
+/** Whether a destination receives critical alerts, which it does by default. */
 function receivesCriticalAlerts(destination: unknown): boolean {
-  const { events, rooms } = mappingOf(destination);
-  const isLimitedToRooms = Array.isArray(rooms) && rooms.length > 0;
-  if (isLimitedToRooms) return false;
-
+  const { events } = mappingOf(destination);
   const usesDefaultEvents = !Array.isArray(events);
   return usesDefaultEvents || events.includes("critical");
 }

@@ -90,7 +90,7 @@ class Heartbeat implements Integration {
 
   private describeWork(): string {
     if (this.context.dispatcher.hasUndeliveredAlarm()) {
-      return "paused, because a critical alert has reached none of its destinations";
+      return "paused, because a critical alert has reached no destination";
     }
     return this.isChosenSender() ? "sending a request every minute" : "left to the other Pis";
   }

@@ -16,8 +16,9 @@ import type { AlertDocument } from "#office/alerts/schemas";
 import { RECEIPTS_MAX } from "../tables.ts";
 import type { Conditions } from "./conditions.ts";
 import { groupIncidents, QUIET_MS_MIN } from "./incidents.ts";
-import { canAdd, type Decision, type FiringAlert, type Message, type Sent } from "./log.ts";
+import { canAdd, type Decision, type Message, type Sent } from "./log.ts";
 import type { Notifier } from "./notifier.ts";
+import type { FiringAlert } from "./pages.ts";
 
 /**
  * The longest time that a due message waits for other alerts to join it. Even with this delay, an
@@ -33,6 +34,8 @@ const REPEAT_MS = 4 * HOUR_MS;
 export interface Situation {
   readonly severity: Severity;
   readonly destination: Pick<Notifier, "name" | "chat" | "rooms" | "kinds">;
+  /** The room filter of each destination that takes this severity, including this one. */
+  readonly roomFilters: readonly Notifier["rooms"][];
   /** The alerts that are firing now. */
   readonly alerts: readonly AlertDocument[];
   /** The open episodes, followed by the resolved ones from newest to oldest. */
@@ -105,7 +108,8 @@ function buildOutbox({ episodes, severity }: Situation): Outbox {
   return groupBy(fitting.reverse(), ({ alert }) => alert.id);
 }
 
-function isWanted({ destination, severity, office }: Situation, problem: Problem): boolean {
+function isWanted(situation: Situation, problem: Problem): boolean {
+  const { destination, severity, office } = situation;
   const { name, chat, rooms, kinds } = destination;
   const { figures } = problem;
   if (problem.severity !== severity || office.isSilenced(problem.id)) return false;
@@ -114,6 +118,19 @@ function isWanted({ destination, severity, office }: Situation, problem: Problem
   // Don't notify a destination of its own failure, which would be over when the message arrives.
   if (isOfType(problem, "destination-failing") && figures.destination === name) return false;
   if (isOfType(problem, "chat-failing") && figures.service === chat) return false;
+  return isFollowed(rooms, problem) || isForEveryone(situation, problem);
+}
+
+/**
+ * Whether an alert goes to all destinations, because none of them follows its room. Room filters
+ * must not hide a critical alert, or a problem of the whole office, which no filter can select.
+ */
+function isForEveryone({ roomFilters }: Situation, problem: Problem): boolean {
+  const mustBeSent = problem.severity === "critical" || problem.room === "";
+  return mustBeSent && !roomFilters.some((rooms) => isFollowed(rooms, problem));
+}
+
+function isFollowed(rooms: Notifier["rooms"], problem: Problem): boolean {
   return listRooms(problem).some((room) => isAmong(rooms, room));
 }
 

@@ -57,6 +57,11 @@ const FRESH_MS = LASTING_MS - 30 * SECOND_MS;
 const NEW_DESTINATION_MS = 3 * SECOND_MS;
 /** A destination that hangs delays new settings, and so all other messages, by at most this long. */
 const DRAIN_MS_MAX = 2 * SECOND_MS;
+/**
+ * If no destination takes critical alerts, even a brief one counts as undelivered for this long. A
+ * monitoring service usually waits five minutes before it reports that the heartbeat has paused.
+ */
+const UNNOTICED_MS = 10 * MINUTE_MS;
 const TEST_TEXT = "This is a test message from Watercooler. Your notifications will arrive here.";
 
 type JobType = Notifier["events"][number];
@@ -163,12 +168,12 @@ export class Dispatcher implements Service {
     return hasAlerts && this.context.clock.monotonicMs() - this.startedMs < FRESH_MS;
   }
 
-  /** Whether a critical alert has destinations, but has reached none of them. */
+  /** Whether a critical alert has reached no destination. */
   hasUndeliveredAlarm(): boolean {
     const situations = this.jobs
       .filter(({ type }) => type === "critical")
       .map((job) => this.describe(job, "critical"));
-    return hasUndelivered(situations);
+    return situations.length > 0 ? hasUndelivered(situations) : this.hasRecentAlarm();
   }
 
   /** Waits briefly for the messages that are on their way, which would otherwise be sent again. */
@@ -216,6 +221,19 @@ export class Dispatcher implements Service {
     const write = () => ({ type: "test", text: TEST_TEXT }) as const;
     const id = this.context.records.idOf("test", String(atWallMs));
     return notifier && this.deliver({ notifier, recipient: undefined }, write, { id, atWallMs });
+  }
+
+  /** Whether a critical alert is firing or has begun within `UNNOTICED_MS`, and isn't silenced. */
+  private hasRecentAlarm(): boolean {
+    const { alerts, nodes } = this.context.services;
+    const wallMs = nodes.time.nowMs();
+    return alerts
+      .listEpisodes()
+      .filter(({ alert }) => alert.severity === "critical")
+      .filter(
+        ({ startMs, endMs }) => endMs === undefined || Math.abs(wallMs - startMs) < UNNOTICED_MS,
+      )
+      .some(({ alert }) => !alerts.isSilenced(alert.id));
   }
 
   private learnAddresses(): void {
@@ -298,6 +316,9 @@ export class Dispatcher implements Service {
     return {
       severity,
       destination: job.destination.notifier,
+      roomFilters: this.notifiers
+        .filter(({ events }) => events.includes(severity))
+        .map(({ rooms }) => rooms),
       alerts: severity === "warning" ? (this.problems ?? []) : office.listOfRules(severity),
       episodes: office.listEpisodes(),
       office,

@@ -3,12 +3,9 @@
 // An entry lists the "firing" alerts, which are waiting for their all-clear, and has a "receipt" for
 // each episode that needs no further message. A receipt is a hash of the episode.
 
-import { utf8 } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
 import {
-  ALERT_ID_BYTES_MAX,
   ENTRY_ID_MAX,
-  FIRING_BYTES_MAX,
   type LogEntry,
   type LogRecord,
   RECEIPTS_MAX,
@@ -17,14 +14,10 @@ import {
 } from "../tables.ts";
 import type { AlertText } from "./alert-text.ts";
 import type { Content } from "./notifier.ts";
-
-/** The space that we allow for encoding a firing alert, in addition to its ID. */
-const FIRING_OVERHEAD_BYTES = 14;
+import { type FiringAlert, paginate } from "./pages.ts";
 
 /** The ID of an entry that was converted from an earlier version. Any other entry supersedes it. */
 export const FALLBACK_ENTRY_ID = 0;
-
-export type FiringAlert = LogRecord["firing"][number];
 
 /** The current entries of one job, combined. */
 export interface Sent {
@@ -109,7 +102,7 @@ export function buildNextEntry(
     ...owner,
     id: Math.floor(random * ENTRY_ID_MAX),
     replaces: [...ids].slice(0, REPLACED_MAX),
-    firing: selectFitting([...alerts.values()]),
+    firing: paginate([...alerts.values()]).flat(),
     receipts: [...new Set([...receipts, ...stillNeeded, ...sent.receipts])].slice(0, RECEIPTS_MAX),
     reports: [...sent.reports, ...reports].slice(-REPORTS_MAX),
   };
@@ -117,13 +110,10 @@ export function buildNextEntry(
 
 /** Whether an alert isn't in the log yet, and there is room for it. */
 export function canAdd({ firing }: Sent, id: string): boolean {
-  return !firing.has(id) && selectFitting([...firing.values(), { id }]).at(-1)?.id === id;
-}
-
-function selectFitting(alerts: readonly FiringAlert[]): readonly FiringAlert[] {
-  let bytes = 0;
-  return alerts.filter(({ id }) => {
-    bytes += utf8(id).length + FIRING_OVERHEAD_BYTES;
-    return bytes <= FIRING_BYTES_MAX && utf8(id).length <= ALERT_ID_BYTES_MAX;
-  });
+  return (
+    !firing.has(id) &&
+    paginate([...firing.values(), { id }])
+      .at(-1)
+      ?.at(-1)?.id === id
+  );
 }

@@ -198,7 +198,7 @@ test("the history stays bounded, and survives the removal of the Pi that recorde
 
   await flap("cellar", 1);
   assert.equal((await flap("loose", 50)).length, EPISODES_PER_ALERT_MAX + 1);
-  await flap("east", 35);
+  for (const sensor of ["north", "east", "south", "attic", "porch"]) await flap(sensor, 35);
   const history = await flap("west", 35);
   assert.equal(history.length, HISTORY_MAX.critical);
 

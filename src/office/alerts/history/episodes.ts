@@ -15,9 +15,12 @@ import { faultOfRecord } from "../../nodes/fault-record.ts";
 import { type EpisodeRecord, episodeTable } from "../tables.ts";
 import { currentFault } from "./former-types.ts";
 
-/** How many resolved alerts are kept. Warnings can't push critical alerts out of the history. */
+/**
+ * How many resolved alerts are kept. Warnings can't push critical alerts out of the history. Frost
+ * can end in all of 200 rooms at once, and each all-clear is written from its episode.
+ */
 export const HISTORY_MAX: Readonly<Record<Severity, number>> = {
-  critical: 100,
+  critical: 250,
   warning: 400,
   info: 0,
 };
