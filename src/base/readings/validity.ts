@@ -4,7 +4,8 @@
 // A measurement is stale after two intervals plus two minutes, and after three hours at the latest.
 // Its sensor is overdue at the same moment. The interval is the sensor's longest recent pause (see
 // `pauses.ts`), so learning can only shorten the limit, and one failure can't hide the next. Only a
-// configured interval can make a limit longer than three hours.
+// configured interval can make a limit longer than three hours, and never for a temperature that a
+// thermostat follows (see `office/rooms/build-views.ts`).
 //
 // States are stored as numbers. Motion and leaks are 1 while detected, and a contact is 0 while its
 // door or window is open.
@@ -34,10 +35,10 @@ export const LATE_MS = 110 * SECOND_MS;
 /** An allowance for a busy node and for the reading's journey through the mesh. */
 const TRANSIT_MS = 15 * SECOND_MS;
 /**
- * The longest time for which actuators rely on a value without a new reading, unless
- * `update_interval` allows more. Some thermometers report hourly, and a report can get lost.
+ * The longest time for which actuators rely on a value without a new reading. `update_interval` can
+ * allow more, except to thermostats. Some thermometers report hourly, and a report can get lost.
  */
-const FOLLOWED_MS_MAX = 3 * HOUR_MS;
+export const FOLLOWED_MS_MAX = 3 * HOUR_MS;
 /** How long a door can go unused, so that its sensor has nothing to report. */
 const LONG_WEEKEND_MS = 5 * DAY_MS;
 /** The shortest limit for a state, because the Pis only repeat a state with each heartbeat. */
@@ -62,7 +63,10 @@ export function freshMs(everyMs: Millis): Millis {
   return 2 * everyMs + TRANSIT_MS;
 }
 
-/** The limits of a measurement whose interval isn't known yet. */
+/**
+ * The limits of a measurement whose interval isn't known yet. It is never overdue by itself, but
+ * `sensors/silence.ts` in the firmware bridge notices if its whole device falls silent.
+ */
 export const FIRST_LIMITS: Limits = { validMs: FOLLOWED_MS_MAX, overdueMs: Infinity };
 
 /** Applies the formula, which allows for one lost reading. */

@@ -318,3 +318,35 @@ test("a simulated sensor reports far fewer readings than it measures", async () 
   await sensor.stop();
   assert.equal(timers.count, 0);
 });
+
+test("a sensor that dies after its first reading is reported after three hours", async () => {
+  const { timers, line, problem } = await startSensor({ ...SERIAL, updateIntervalMs: 0 });
+  line({ temperature: 18 });
+  timers.advance(3 * HOUR_MS - MINUTE_MS);
+  assert.equal(problem(), "");
+
+  timers.advance(2 * MINUTE_MS);
+  assert.match(problem(), problemPattern("sensor-silent", { silent_s: "3 h" }));
+  line({ temperature: 18 });
+  assert.equal(problem(), "");
+});
+
+test("a new script, or a new sensor that only reports changes, may stay silent", async () => {
+  const script = await startSensor({ updateIntervalMs: 0 });
+  script.push("temperature", 18);
+  script.timers.advance(24 * HOUR_MS);
+  assert.equal(script.problem(), "");
+
+  // A button has no value of its own, but may report the voltage of its battery.
+  const messages = [{ leak: 0, temperature: 18 }, { motion: 0, lux: 9 }, { voltage: 3 }];
+  for (const fields of messages) {
+    const { readings, timers, line, problem } = await startSensor({
+      ...SERIAL,
+      updateIntervalMs: 0,
+    });
+    line(fields);
+    assert.equal(readings.length, Object.keys(fields).length);
+    timers.advance(24 * HOUR_MS);
+    assert.equal(problem(), "");
+  }
+});
