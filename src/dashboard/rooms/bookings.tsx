@@ -7,7 +7,7 @@ import type { BookingsDocument } from "#office/calendars/schemas";
 import type { RoomDocument } from "#office/rooms/schemas";
 import { useTimedText } from "../browser/timers.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
-import { bookedUntil, isOutdated } from "./presence.ts";
+import { bookedUntil, freeUntil, isOutdated } from "./presence.ts";
 
 interface Props {
   readonly calendar: BookingsDocument;
@@ -40,7 +40,7 @@ export function NoShowNote({ room }: { readonly room: RoomDocument }) {
 export function useFreeUntil(room: RoomDocument, calendar: BookingsDocument | undefined): string {
   const { format, t } = useLocale();
   const isFree = room.state === "free" && room.state_reason === null;
-  const nextStart = isFree && calendar && !bookedUntil(calendar) && calendar.bookings[0]?.from;
+  const nextStart = isFree && calendar && !bookedUntil(calendar) && freeUntil(calendar);
   return useTimedText(() =>
     nextStart && format.isOfficeToday(nextStart)
       ? t("bookings.freeUntil", { time: format.officeClock(nextStart) })

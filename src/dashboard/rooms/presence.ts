@@ -44,3 +44,11 @@ export function bookedUntil({ now, bookings }: BookingsDocument): string | undef
   for (const { from, to } of bookings) if (until && from <= until && to > until) until = to;
   return until;
 }
+
+/** Returns the time from which a free room is booked, or may be. Undefined if there is none. */
+export function freeUntil({
+  bookings,
+  unknown_periods = [],
+}: BookingsDocument): string | undefined {
+  return [...bookings, ...unknown_periods].map(({ from }) => from).sort()[0];
+}

@@ -11,7 +11,7 @@ import type { LiveOffice } from "../connection/office.ts";
 import { useRead } from "../connection/use-read.ts";
 import { floorTitle } from "../floors/floors.tsx";
 import { BookingList } from "../rooms/bookings.tsx";
-import { bookedUntil, presenceText } from "../rooms/presence.ts";
+import { bookedUntil, freeUntil, presenceText } from "../rooms/presence.ts";
 import { currentTemperature } from "../rooms/room-card.tsx";
 import { useShownRoom } from "../rooms/shown-rooms.ts";
 import { roomName } from "../texts/format.ts";
@@ -107,7 +107,7 @@ function decideSignState(
   // An unoccupied room that can't be booked gets the symbol of a free room, but says "empty".
   if (state === "empty") return { state: "free", word: text };
   if (state === "free") {
-    const next = calendar?.bookings[0]?.from;
+    const next = calendar && freeUntil(calendar);
     const until =
       next && format.isOfficeToday(next) ? untilText(next) : calendar && t("doorSign.allDay");
     return { state, word: text, until };
@@ -135,7 +135,7 @@ function NearestRoom({ office, from }: { office: LiveOffice; from: RoomDocument 
   const { room, calendar } = nearestRoom(from, free, places, nodeNowMs()) ?? {};
   if (room === undefined) return null;
 
-  const next = calendar?.bookings[0]?.from;
+  const next = calendar && freeUntil(calendar);
   const details = [
     floorKey(room) !== floorKey(from) && floorTitle(room, t),
     next && format.isOfficeToday(next) && t("doorSign.until", { time: format.officeClock(next) }),

@@ -8,7 +8,8 @@
 // If the fetching Pi goes offline, its bookings remain, and another Pi takes over after 5 to 20 s.
 
 import * as v from "valibot";
-import { withCodes } from "#base/problems/diagnosis";
+import { diagnose } from "#base/problems/diagnoses";
+import { type Diagnosis, englishOf, withCodes } from "#base/problems/diagnosis";
 import { fault } from "#base/problems/fault";
 import { type Problem, problemOf } from "#base/problems/problem";
 import { refusal } from "#base/problems/refusals";
@@ -21,14 +22,14 @@ import { liveList } from "#feature/live-list";
 import { operation, Refused } from "#feature/operation";
 import { placeFilter } from "#feature/place-filter";
 import { nodesFeature } from "../nodes/feature.ts";
-import { bookingsTable } from "../rooms/bookings.ts";
+import { type BookingsRecord, bookingsTable } from "../rooms/bookings.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { knownRoom } from "../rooms/room-of-request.ts";
 import type { CalendarNow, OccupancyView, RoomView } from "../rooms/views.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { officeWeek } from "../settings/week.ts";
 import type { Booking } from "./feed/messages.ts";
-import { FeedFetcher, isCovered } from "./fetcher.ts";
+import { FeedFetcher, isCovered, isDuring } from "./fetcher.ts";
 import { CALENDAR_REFERENCES } from "./references.ts";
 import * as schemas from "./schemas.ts";
 import { calendarTable } from "./tables.ts";
@@ -144,31 +145,31 @@ export class Calendars {
 
     return rooms.map((room) => {
       const row = this.fetcher.rowOf(room)?.value;
-      const { bookings = [], updatedMs = 0, untilMs = 0, problem } = row ?? {};
+      const { bookings = [], updatedMs = 0, untilMs = 0, unplaced } = row ?? {};
       const coming = bookings.filter(({ toMs }) => toMs > nowMs);
+      const unknown = unplaced?.periods.filter(({ toMs }) => toMs > nowMs) ?? [];
+      const problem = row && findProblem(row, nowMs);
       return {
         room,
         now: this.decideCurrentState(room, occupancies.get(room)),
         bookings: coming.map(({ fromMs, toMs, title }) => ({
-          from: instant(fromMs),
-          to: instant(toMs),
+          ...describePeriod({ fromMs, toMs }),
           ...(titles && title && { title }),
         })),
+        ...(unknown.length > 0 && { unknown_periods: unknown.map(describePeriod) }),
         updated_at: isCovered(untilMs, nowMs) ? instant(updatedMs) : null,
-        ...(problem && { problem }),
+        ...(problem && { problem: englishOf(problem) }),
       };
     });
   }
 
-  /** Returns a problem for each calendar that no Pi can read. */
+  /** Returns a problem for each calendar that no Pi can read in full. */
   problems(): readonly Problem[] {
     const { replica, use } = this.context;
     return [...this.fetcher.calendars(replica).keys()].flatMap((room) => {
-      const { problem, diagnosis } = this.fetcher.rowOf(room)?.value ?? {};
-      if (!problem) return [];
-
-      // `problem` is the reason in English, and `diagnosis` has the codes for translating it.
-      const reason = withCodes(problem, diagnosis);
+      const row = this.fetcher.rowOf(room)?.value;
+      const reason = row && findProblem(row, use(nodesFeature).time.nowMs());
+      if (reason === undefined) return [];
 
       const name = use(roomsFeature).nameOf(room);
       const subject = { kind: "calendar", id: room, name } as const;
@@ -178,16 +179,19 @@ export class Calendars {
 
   /**
    * Decides whether a room is booked now. While a feed is failing, its old bookings still count,
-   * but the time between them is "unknown", because someone may have booked it since.
+   * but the time between them is "unknown", because someone may have booked it since. So is the
+   * time around a booking whose time zone is unknown.
    */
   private decideCurrentState(room: string, occupancy: OccupancyView | undefined): CalendarNow {
     const nowMs = this.context.use(nodesFeature).time.nowMs();
-    const { bookings = [], untilMs = 0, problem } = this.fetcher.rowOf(room)?.value ?? {};
+    const { bookings = [], untilMs = 0, unplaced, problem } = this.fetcher.rowOf(room)?.value ?? {};
     if (!isCovered(untilMs, nowMs)) return "unknown";
 
-    const current = bookings.findLast(({ fromMs, toMs }) => fromMs <= nowMs && toMs > nowMs);
-    if (current === undefined) return problem ? "unknown" : "not-booked";
-    return hasNobodyCome(current, occupancy, nowMs) ? "nobody-came" : "booked";
+    const current = bookings.findLast((booking) => isDuring(booking, nowMs));
+    if (current) return hasNobodyCome(current, occupancy, nowMs) ? "nobody-came" : "booked";
+
+    const mayBeBooked = problem || unplaced?.periods.some((period) => isDuring(period, nowMs));
+    return mayBeBooked ? "unknown" : "not-booked";
   }
 
   /**
@@ -215,6 +219,19 @@ export class Calendars {
       return isAllDay ? [] : { fromMs, toMs: fromMs + WARMED_START_MS };
     });
   }
+}
+
+/** Returns why some of a room's current or future bookings may be missing. */
+function findProblem(row: BookingsRecord, nowMs: Millis): Diagnosis | undefined {
+  const { problem, diagnosis, unplaced } = row;
+  // `problem` is the reason in English, and `diagnosis` has the codes for translating it.
+  if (problem) return withCodes(problem, diagnosis);
+  if (!unplaced?.periods.some(({ toMs }) => toMs > nowMs)) return undefined;
+  return diagnose("calendar-unknown-zone", { zone: unplaced.zone });
+}
+
+function describePeriod({ fromMs, toMs }: Booking) {
+  return { from: instant(fromMs), to: instant(toMs) };
 }
 
 /** Whether the room is empty, and has had no activity since `LATE_MS` into the booking. */

@@ -23,7 +23,7 @@ import { nodesFeature } from "../nodes/feature.ts";
 import { type BookingsRecord, bookingsTable } from "../rooms/bookings.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { officeWeek } from "../settings/week.ts";
-import type { BookingsQuery, FeedContent } from "./feed/messages.ts";
+import type { Booking, BookingsQuery, FeedContent } from "./feed/messages.ts";
 import { readFeed } from "./feed/start-reader.ts";
 import { calendarTable } from "./tables.ts";
 
@@ -57,6 +57,10 @@ const newestFirst = (a: FeedRow, b: FeedRow) =>
  */
 export function isCovered(untilMs: Millis, atMs: Millis): boolean {
   return atMs < untilMs && atMs > untilMs - (DAYS + 1) * DAY_MS;
+}
+
+export function isDuring({ fromMs, toMs }: Booking, atMs: Millis): boolean {
+  return fromMs <= atMs && atMs < toMs;
 }
 
 /** The last attempt to read a feed. */
@@ -213,12 +217,13 @@ export class FeedFetcher implements Service {
     if (content?.skipped) context.counters.warn("can't read some events of a calendar", room);
     // After a failure, this Pi keeps the newest bookings that any Pi has.
     const [newest] = calendar.rows;
-    const { bookings = [], untilMs = 0 } = content ?? newest?.value ?? {};
+    const { bookings = [], unplaced, untilMs = 0 } = content ?? newest?.value ?? {};
     const row = {
       feed,
       bookings: query.hasTitles
         ? bookings
         : bookings.map((booking) => ({ ...booking, title: undefined })),
+      unplaced,
       updatedMs: newest?.value.updatedMs ?? 0,
       untilMs,
       problem: answer.ok ? undefined : englishOf(answer.error),
@@ -246,10 +251,13 @@ export class FeedFetcher implements Service {
   private recordBooked({ room, rows }: Calendar, nowMs: Millis): void {
     const { context } = this;
     const sensor = `@${room}`;
-    const { bookings = [], untilMs = 0 } = this.rowOf(room)?.value ?? {};
+    const { bookings = [], unplaced, untilMs = 0 } = this.rowOf(room)?.value ?? {};
     if (!isCovered(untilMs, nowMs) || !rows.some(({ origin }) => origin === context.self)) return;
 
-    const value = Number(bookings.some(({ fromMs, toMs }) => fromMs <= nowMs && nowMs < toMs));
+    const isBooked = bookings.some((booking) => isDuring(booking, nowMs));
+    if (!isBooked && unplaced?.periods.some((period) => isDuring(period, nowMs))) return;
+
+    const value = Number(isBooked);
     const [last] = lastReadings(context, sensor);
     // Skip a recent, unchanged value, unless it was `restored` from disk after a restart.
     if (last?.value === value && last.ageMs < REFRESH_MS && !last.restored) return;

@@ -15,12 +15,19 @@ export const bookingsSchema = v.object({
     list(v.object({ from: time, to: time, title: v.exactOptional(v.string()) })),
     "The current bookings and the bookings for the next week, sorted by start time.",
   ),
+  unknown_periods: optionalField(
+    list(v.object({ from: time, to: time })),
+    "The periods in which the room may be booked, because a booking's time zone is unknown.",
+  ),
   updated_at: described(
     v.nullable(time),
     "When the bookings were last updated, which happens at least once a day. This is null if " +
       "the bookings are unknown.",
   ),
-  problem: optionalField(v.string(), "The reason why the bookings might be out of date."),
+  problem: optionalField(
+    v.string(),
+    "The reason why the bookings might be out of date or incomplete.",
+  ),
 });
 export type BookingsDocument = v.InferOutput<typeof bookingsSchema>;
 

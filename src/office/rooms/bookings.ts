@@ -18,6 +18,15 @@ const booking = record({
   title: optional(text(3, TITLE_BYTES_MAX)),
 });
 
+/** Each period is longer than a day, so a row's eight days can't overlap more than this many. */
+const PERIODS_MAX = 10;
+
+/** The bookings whose time zone is unknown, and the periods in which they may take place. */
+const unplacedBookings = record({
+  zone: text(1, TITLE_BYTES_MAX),
+  periods: many(nested(2, booking), PERIODS_MAX),
+});
+
 const bookingsRecord = record({
   /** A hash of the calendar feed's URL. Rows that came from a different URL are ignored. */
   feed: text(1, 16),
@@ -30,6 +39,7 @@ const bookingsRecord = record({
   problem: optional(text(5, DIAGNOSIS_BYTES_MAX)),
   /** The codes for translating `problem`. */
   diagnosis: diagnosisField(6),
+  unplaced: optional(nested(7, unplacedBookings)),
 });
 export type BookingsRecord = Parameters<typeof bookingsRecord.encode>[0];
 

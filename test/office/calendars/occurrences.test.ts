@@ -1,12 +1,16 @@
 import assert from "node:assert/strict";
 import test from "node:test";
+import type { Booking } from "#office/calendars/feed/messages";
 import { AT_NINE, DAILY, HOUR, read } from "./example-feeds.ts";
 
-/** Returns the events' bookings as days and hours in UTC, such as "27T09-27T10". */
-function spansOf(...events: readonly string[]): string {
+/** Returns a span as days and hours in UTC, such as "27T09-27T10". */
+function formatSpan({ fromMs, toMs }: Booking): string {
   const short = (atMs: number) => new Date(atMs).toISOString().slice(8, 16).replace(":00", "");
-  const { bookings } = read(events);
-  return bookings.map(({ fromMs, toMs }) => `${short(fromMs)}-${short(toMs)}`).join(" ");
+  return `${short(fromMs)}-${short(toMs)}`;
+}
+
+function spansOf(...events: readonly string[]): string {
+  return read(events).bookings.map(formatSpan).join(" ");
 }
 
 test("an event uses its own time zone, or the office's if it has none", () => {
@@ -67,10 +71,29 @@ test("the text of an invitation can't add lines to its event", () => {
   );
 });
 
-test("an event in an unknown time zone is skipped and counted, not read as office time", () => {
+test("an event in an unknown time zone is counted as skipped, and not read as office time", () => {
   const zone = 'TZID="(UTC-05:00) Eastern Time (US & Canada)"';
   const { bookings, skipped } = read([`DTSTART;${zone}:20260330T120000|${HOUR}`, AT_NINE]);
   assert.deepEqual([bookings.length, skipped], [1, 1]);
+});
+
+test("a booking in an unknown time zone may be at any time that some zone allows", () => {
+  const periodsOf = (...events: readonly string[]) =>
+    read(events).unplaced?.periods.map(formatSpan).join(" ");
+  const atNoon = (day: string) => `DTSTART;TZID=Mars:2026${day}T120000|${HOUR}`;
+  assert.equal(periodsOf(atNoon("0328")), "27T22-29T01");
+  assert.equal(periodsOf(atNoon("0326"), atNoon("0331")), "25T22-27T01 30T22-01T01");
+  assert.equal(periodsOf(atNoon("0320"), `${atNoon("0328")}|STATUS:CANCELLED`), undefined);
+  assert.equal(
+    periodsOf("DTSTART:20260328T090000Z|DTEND;TZID=Mars:20260329T100000"),
+    "28T09-29T22",
+  );
+
+  const daily = `${atNoon("0301")}|RRULE:FREQ=DAILY;UNTIL=20260330T000000Z`;
+  assert.equal(periodsOf(daily), "25T22-31T01");
+  assert.equal(periodsOf(`${daily}|EXDATE;TZID=Mars:20260328T120000`), "25T22-28T01 28T22-31T01");
+  assert.equal(periodsOf(`${daily}|EXDATE:20260327T220000Z`), "25T22-31T01");
+  assert.match(spansOf(`${DAILY}|EXDATE;TZID=Mars:20260327T230000`), /^27T09-27T10 /);
 });
 
 test("a booking that the room has declined is left out, whatever guests and other rooms say", () => {

@@ -406,6 +406,7 @@ export const answerBookings: Answering<"bookings"> = (view, phrasing, { where })
 function followingBookingText(view: AskView, phrasing: Phrasing, room: string): string | undefined {
   const { now, bookings = [] } = view.bookings?.get(room) ?? {};
   if (now === undefined || now === "unknown" || now === "not-booked") return undefined;
+  if (mayMissBookingToday(view, room)) return phrasing.text("bookingsUnknown");
 
   const next = bookings.find(({ from }) => Date.parse(from) > view.wallMs);
   if (next === undefined || Date.parse(next.from) >= endOfDay(view.zone, view.wallMs)) {
@@ -428,6 +429,8 @@ export function bookingText(view: AskView, phrasing: Phrasing, room: string): st
   if (now === "unknown") return phrasing.text("bookingsUnknown");
 
   if (first === undefined || now === "not-booked") {
+    if (mayMissBookingToday(view, room)) return phrasing.text("bookingsUnknown");
+
     // Without a next booking, `fromMs` is NaN, which makes `startsToday` false.
     const fromMs = Date.parse(first?.from ?? "");
     const startsToday = fromMs < endOfDay(view.zone, view.wallMs);
@@ -444,6 +447,12 @@ export function bookingText(view: AskView, phrasing: Phrasing, room: string): st
   const when = phrasing.clock(Date.parse(end));
   if (Date.parse(end) >= endOfDay(view.zone, view.wallMs)) return phrasing.text("bookedToday");
   return phrasing.text(now === "nobody-came" ? "nobodyCame" : "bookedUntil", { when });
+}
+
+/** Whether a booking in an unknown time zone may take place in the rest of today. */
+function mayMissBookingToday(view: AskView, room: string): boolean {
+  const [first] = view.bookings?.get(room)?.unknown_periods ?? [];
+  return first !== undefined && Date.parse(first.from) < endOfDay(view.zone, view.wallMs);
 }
 
 function visiblePeople(view: AskView): readonly AskedPerson[] {

@@ -12,6 +12,14 @@ export interface Booking {
   readonly title?: string | undefined;
 }
 
+/** The bookings whose time zone is unknown, so that their times are only known roughly. */
+export interface UnplacedBookings {
+  /** The name that the feed gives to one of those time zones. */
+  readonly zone: string;
+  /** The periods in which such a booking may take place. They are sorted, and don't overlap. */
+  readonly periods: readonly Pick<Booking, "fromMs" | "toMs">[];
+}
+
 /** Asks for the bookings that overlap a span. */
 export interface BookingsQuery {
   readonly fromMs: Millis;
@@ -30,6 +38,7 @@ export interface FeedRequest extends BookingsQuery {
 export interface FeedContent {
   /** The first `BOOKINGS_MAX` bookings, sorted by start time. */
   readonly bookings: readonly Booking[];
+  readonly unplaced?: UnplacedBookings | undefined;
   /** The time up to which `bookings` is complete. */
   readonly untilMs: Millis;
   /** The total number of bookings in the span, including any that didn't fit into `bookings`. */

@@ -11,10 +11,10 @@ import { cutToBytes } from "#base/bytes/bytes";
 import { groupBy } from "#base/group-by";
 import { getOrCreate } from "#base/maps";
 import { visibleText } from "#base/text/visible-text";
-import { DAY_MS, type Millis, SECOND_MS, WALL_MS_MAX } from "#base/time/time";
+import { DAY_MS, HOUR_MS, type Millis, SECOND_MS, WALL_MS_MAX } from "#base/time/time";
 import { isZone, localDate } from "#base/time/week";
 import { TITLE_BYTES_MAX } from "../../rooms/views.ts";
-import type { Booking, BookingsQuery } from "./messages.ts";
+import type { Booking, BookingsQuery, UnplacedBookings } from "./messages.ts";
 
 /** Enough steps to expand a rule that has repeated daily for 80 years, or hourly for three. */
 const STEPS_MAX = 60_000;
@@ -36,6 +36,21 @@ const LINE_FOLD = /\r?\n[ \t]/g;
 const ELLIPSIS_BYTES = 3;
 /** The territory code that selects the default IANA zone for a Windows zone. */
 const WORLD_TERRITORY = "001";
+/** The world's time zones range from UTC+14 to UTC-12. */
+const OFFSET_MS_MAX = 14 * HOUR_MS;
+const OFFSET_RANGE_MS = 26 * HOUR_MS;
+
+/** Converts a local time to Unix time. An unknown zone returns the earliest possible time. */
+interface Zone {
+  (localMs: Millis): Millis;
+  /** The zone's ID, if the zone is unknown. */
+  readonly unknownId?: string;
+}
+
+/** If `unknownZone` is set, the booking takes place at some time within this span. */
+interface Occurrence extends Booking {
+  readonly unknownZone?: string;
+}
 
 /** A time as a local clock shows it. */
 interface LocalTime {
@@ -43,12 +58,11 @@ interface LocalTime {
   readonly localMs: Millis;
   /** Whether this is a date without a time of day. */
   readonly isDate: boolean;
-  /** Converts a local time in this time's zone to Unix time. */
-  readonly zone: (localMs: Millis) => Millis;
+  readonly zone: Zone;
   /** The duration, if the value is a period. */
   readonly lengthMs?: Millis | undefined;
 }
-type ZoneFinder = (tzid: string) => LocalTime["zone"];
+type ZoneFinder = (tzid: string) => Zone;
 type CalendarEvent = ReturnType<typeof parseEvent>;
 
 /** How many steps ical.js has taken for the current event or series, including its time zones. */
@@ -67,7 +81,8 @@ for (const name of ["next", "check_contracting_rules"] as const) {
 
 /**
  * Returns the bookings in the query's span, sorted and without duplicates, and the number of events
- * that couldn't be read. `bytes` is the feed in Latin-1, with one character per byte.
+ * that couldn't be read. That number includes the events behind `unplaced`. `bytes` is the feed in
+ * Latin-1, with one character per byte.
  */
 export function bookingsIn(bytes: string, query: BookingsQuery) {
   const zoneOf = createZoneFinder(bytes, query.zone);
@@ -92,13 +107,35 @@ export function bookingsIn(bytes: string, query: BookingsQuery) {
   ).flat();
   // An event without a UID forms a group of its own.
   const series = [...groupBy(events, (event) => event.uid ?? event).values()];
-  const occurrences = series.flatMap((versions) => tryOrSkip(() => expandSeries(versions, query)));
-
-  const unique = new Map(
-    occurrences.map((booking) => [`${booking.fromMs} ${booking.toMs}`, booking]),
+  const expanded = series.map((versions) =>
+    [tryOrSkip(() => expandSeries(versions, query))].flat(),
   );
-  const bookings = [...unique.values()].sort((a, b) => a.fromMs - b.fromMs || a.toMs - b.toMs);
-  return { bookings, skipped };
+  skipped += expanded.filter((ofSeries) => ofSeries.some(isUnplaced)).length;
+
+  const occurrences = expanded.flat().sort((a, b) => a.fromMs - b.fromMs || a.toMs - b.toMs);
+  const unique = new Map<string, Booking>(
+    occurrences
+      .filter((booking) => !isUnplaced(booking))
+      .map((booking) => [`${booking.fromMs} ${booking.toMs}`, booking]),
+  );
+  const unplaced = mergeUnplaced(occurrences.filter(isUnplaced));
+  return { bookings: [...unique.values()], unplaced, skipped };
+}
+
+const isUnplaced = ({ unknownZone }: Occurrence) => unknownZone !== undefined;
+
+/** Merges the overlapping spans of these sorted occurrences. Returns undefined if there are none. */
+function mergeUnplaced(occurrences: readonly Occurrence[]): UnplacedBookings | undefined {
+  const zone = occurrences[0]?.unknownZone;
+  if (zone === undefined) return undefined;
+
+  const periods: { fromMs: Millis; toMs: Millis }[] = [];
+  for (const { fromMs, toMs } of occurrences) {
+    const last = periods.at(-1);
+    if (last !== undefined && fromMs <= last.toMs) last.toMs = Math.max(last.toMs, toMs);
+    else periods.push({ fromMs, toMs });
+  }
+  return { zone: shortenTitle(zone), periods };
 }
 
 /** Yields the text of each component with this name, unfolded and decoded as UTF-8. */
@@ -112,8 +149,7 @@ function* componentsIn(bytes: string, name: string): Generator<string> {
 
 /**
  * Returns a function that resolves a time zone's ID. It tries the IANA names, then the feed's own
- * definitions, and then the Windows names. An empty ID means the office's zone. Converting a time
- * in an unknown zone throws.
+ * definitions, and then the Windows names. An empty ID means the office's zone.
  */
 function createZoneFinder(bytes: string, officeZone: string): ZoneFinder {
   const definitions = [...componentsIn(bytes, "VTIMEZONE")];
@@ -133,9 +169,7 @@ function createZoneFinder(bytes: string, officeZone: string): ZoneFinder {
     const [ianaName] = findIana(tzid, WORLD_TERRITORY);
     if (ianaName !== undefined) return namedZone(ianaName);
     // Don't guess the zone. A guess could be hours off, and make a booked room look free.
-    return () => {
-      throw new Error("unknown time zone");
-    };
+    return Object.assign((localMs: Millis) => localMs - OFFSET_MS_MAX, { unknownId: tzid });
   };
 
   return (tzid) => getOrCreate(known, tzid, () => find(tzid));
@@ -145,7 +179,7 @@ function createZoneFinder(bytes: string, officeZone: string): ZoneFinder {
  * Returns the converter for an IANA time zone. If a clock change skips or repeats a local time, the
  * offset from before the change applies.
  */
-function namedZone(name: string): LocalTime["zone"] {
+function namedZone(name: string): Zone {
   const offsetAt = (atMs: Millis) => localDate(name, atMs).getTime() - atMs;
   return (localMs) => {
     // Try the UTC offsets of the day before and the day after, and use the first one that fits.
@@ -207,6 +241,7 @@ function parseEvent(text: string, zoneOf: ZoneFinder, calendarName: string | und
     sequence: Number(readText("sequence") ?? 0),
     start,
     lengthMs: end ? durationBetween(start, end) : durationMs,
+    unknownZone: start.zone.unknownId ?? end?.zone.unknownId,
     rules,
     added: readTimes("rdate"),
     removed: readTimes("exdate"),
@@ -257,7 +292,7 @@ function hasRoomDeclined(text: string, calendarName: string | undefined): boolea
  * Returns the bookings of all events that share a UID. These events are a recurring series, and the
  * changes to individual occurrences of it.
  */
-function expandSeries(versions: readonly CalendarEvent[], query: BookingsQuery): Booking[] {
+function expandSeries(versions: readonly CalendarEvent[], query: BookingsQuery): Occurrence[] {
   // Keep only the latest revision of the series and of each change.
   const events = versions.filter(({ replaces, sequence }) =>
     versions.every(
@@ -284,7 +319,7 @@ function expandSeries(versions: readonly CalendarEvent[], query: BookingsQuery):
       ({ event, originalStart }) =>
         Math.abs(event.start.localMs - originalStart.localMs) + event.lengthMs,
     );
-    const marginMs = DAY_MS + Math.max(series.lengthMs, ...reachesMs);
+    const marginMs = 2 * DAY_MS + Math.max(series.lengthMs, ...reachesMs);
     const excluded = [...series.removed, ...changes.map(({ originalStart }) => originalStart)];
     for (const start of listStarts(series, query.fromMs - marginMs, query.toMs + marginMs)) {
       if (isAmong(excluded, start)) continue;
@@ -298,22 +333,36 @@ function expandSeries(versions: readonly CalendarEvent[], query: BookingsQuery):
   // Hide all titles if any event is private, because a changed occurrence doesn't have to repeat
   // that its series is private.
   const hasTitle = query.hasTitles && events.every(({ isPublic }) => isPublic);
-  return occurrences.flatMap(({ event, start }) => {
-    const fromMs = Math.max(0, utcOf(start));
+  // A move from or to an unknown zone can shift the later occurrences either way.
+  const zoneOfMove = moves
+    .map(({ event, originalStart }) => originalStart.zone.unknownId ?? event.start.zone.unknownId)
+    .find((id) => id !== undefined);
+  const earlierMs = zoneOfMove === undefined ? 0 : OFFSET_RANGE_MS;
+
+  return occurrences.flatMap(({ event, start }): Occurrence | [] => {
+    const unknownZone = start.zone.unknownId ?? event.unknownZone ?? zoneOfMove;
+    const laterMs = unknownZone === undefined ? 0 : OFFSET_RANGE_MS;
+    const fromMs = Math.max(0, utcOf(start) - earlierMs);
     const endMs = start.zone(start.localMs + (start.lengthMs ?? event.lengthMs));
-    const toMs = Math.min(WALL_MS_MAX, endMs);
+    const toMs = Math.min(WALL_MS_MAX, Math.max(endMs, utcOf(start)) + laterMs);
     const overlapsQuery = toMs > Math.max(fromMs, query.fromMs) && fromMs < query.toMs;
     if (!event.isBusy || !overlapsQuery) return [];
+    if (unknownZone !== undefined) return { fromMs, toMs, unknownZone };
     return { fromMs, toMs, title: hasTitle && event.title ? shortenTitle(event.title) : undefined };
   });
 }
 
-/** Whether `times` contains `start`. A date without a time matches the whole day. */
+/**
+ * Whether `times` contains `start`. A date without a time matches the whole day, and a time in an
+ * unknown zone only matches times in that zone.
+ */
 function isAmong(times: readonly LocalTime[], start: LocalTime): boolean {
   return times.some((time) =>
     time.isDate || start.isDate
       ? Math.floor(time.localMs / DAY_MS) === Math.floor(start.localMs / DAY_MS)
-      : Math.abs(time.localMs - start.localMs) < 2 * DAY_MS && utcOf(time) === utcOf(start),
+      : time.zone.unknownId === start.zone.unknownId &&
+        Math.abs(time.localMs - start.localMs) < 2 * DAY_MS &&
+        utcOf(time) === utcOf(start),
   );
 }
 

@@ -69,12 +69,13 @@ async function read(url: URL, redirects = 0): Promise<ReaderAnswer> {
   }
   if (!/^END:VCALENDAR/im.test(bytes)) return err({ code: "calendar-incomplete" });
 
-  const { bookings, skipped } = bookingsIn(bytes, request);
+  const { bookings, unplaced, skipped } = bookingsIn(bytes, request);
   const count = bookings.length;
   // Cut off the bookings that don't fit. The list is then only complete until the first of those.
   const [firstOmitted] = bookings.splice(BOOKINGS_MAX);
   const untilMs = firstOmitted?.fromMs ?? request.toMs;
-  return ok({ bookings, untilMs, count, skipped, etag: [responseHeaders.etag].flat()[0] });
+  const [newEtag] = [responseHeaders.etag].flat();
+  return ok({ bookings, unplaced, untilMs, count, skipped, etag: newEtag });
 }
 
 /** Returns a connector that opens every connection to the same IP address as its first one. */
