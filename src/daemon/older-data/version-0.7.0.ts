@@ -11,12 +11,8 @@ import { hashOf } from "#base/text/room-name";
 import type { OfficeSettings } from "#config/office-schema";
 import type { FeatureContext } from "#feature/feature";
 import { listReceipts } from "#integrations/notifications/decide";
-import {
-  buildNextEntry,
-  type Decision,
-  FALLBACK_ENTRY_ID,
-  type FiringAlert,
-} from "#integrations/notifications/log";
+import { buildNextEntry, type Decision, FALLBACK_ENTRY_ID } from "#integrations/notifications/log";
+import type { FiringAlert } from "#integrations/notifications/pages";
 import { IntegrationRecords } from "#integrations/records";
 import { logTable, receiptsField, systemsTable } from "#integrations/tables";
 import { textKey } from "#mesh/tables/keys";
