@@ -216,11 +216,11 @@ test("a configured interval only allows for a lost reading if the sensor is wire
 });
 
 for (const stage of [expireScriptValue, expireWirelessValue]) {
-  test(`${stage.name} gives a new sensor 3 hours, and raises no alert`, () => {
+  test(`${stage.name} gives a new sensor 3 hours, and then reports it`, () => {
     const { sensor, send, assertValidFor } = startStages([stage]);
     send(21);
     assertValidFor(3 * HOUR_MS);
-    assert.equal(sensor.health().state, "ok");
+    assert.equal(sensor.health().state, "failing");
   });
 
   test(`${stage.name} reports a sensor that fades and dies within minutes`, () => {
