@@ -8,6 +8,7 @@ import { useLocale, useTexts } from "../texts/locale.ts";
 
 /** Polling can be slow, because the Pi only measures its disk space once an hour. */
 const REFRESH_MS = 600_000;
+const YEAR_DAYS = 365;
 
 export function SpaceNote() {
   const { formats, inOffice } = useLocale().format;
@@ -20,12 +21,18 @@ export function SpaceNote() {
   // The history begins at `since`, but only has a value for each minute from `minutesSince`.
   const { since, minutes_since: minutesSince, outlook } = space;
   const count = space.days_left ?? 0;
+  const describeOutlook = () => {
+    if (outlook !== "filling") return t(outlook);
+    if (count < 2) return t("soonFull");
+    if (count < 2 * YEAR_DAYS) return t("filling", { count });
+    return t("fillingYears", { count: Math.floor(count / YEAR_DAYS) });
+  };
   const sentences = [
     since === null ? t("empty") : t("since", { date: dateOf(since) }),
     minutesSince === null || minutesSince === since
       ? undefined
       : t("minutes", { date: dateOf(minutesSince) }),
-    outlook === "filling" && count < 2 ? t("soonFull") : t(outlook, { count }),
+    describeOutlook(),
   ];
   return <p class="note">{sentences.filter((sentence) => sentence !== undefined).join(" ")}</p>;
 }

@@ -10,6 +10,7 @@ import { historyFeature } from "#office/history/feature";
 import { bucketOf } from "#office/history/storage/bucket";
 import { SqliteHistory } from "#office/history/storage/file-sqlite";
 import { historyTable, olderHistoryTable } from "#office/history/tables";
+import { settingsFeature } from "#office/settings/feature";
 import type { MemoryOffice, MemoryPi } from "../../support/memory-office.ts";
 import { remove, TrustedOffice } from "../../trust/trusted-office.ts";
 
@@ -77,12 +78,10 @@ test("a new Pi fetches the newest hourly values first, and each span only once",
   assert.deepEqual(requests(), []);
 });
 
-test("a longer retention reaches a new Pi, even after the measuring Pi was removed", async (t) => {
+test("years of hours are kept, and reach a new Pi after the measuring Pi was removed", async (t) => {
   const office = new TrustedOffice(t);
   const first = await office.first();
   const lab = await office.admit(first, "lab");
-  await first.setOffice({ history: { hours: "5y" } });
-  await office.agree([first, lab]);
   await addPast(lab, 1_500);
   await remove(first, lab);
   await run(office, 10 * SECOND_MS);
@@ -90,6 +89,27 @@ test("a longer retention reaches a new Pi, even after the measuring Pi was remov
   const late = await office.admit(first, "late");
   await run(office, 30 * SECOND_MS);
   assert.deepEqual(await chart(late, 1_500), [1_500, true]);
+});
+
+test("a Pi that keeps two years, as 0.9.0 does, gets its older hours back after its update", async (t) => {
+  const { office, lab } = await labWithPast(t, 800);
+  const hall = await office.admit(lab, "hall");
+  await run(office, 30 * SECOND_MS);
+
+  // The lab deletes its oldest hours, and withdraws their hashes when it next publishes.
+  const settings = lab.use(settingsFeature);
+  const history = { ...settings.now.history, hoursMs: 730 * DAY_MS };
+  const twoYears = { ...settings.now, history };
+  const { mock } = t.mock.getter(settings, "now", () => twoYears);
+  for (const { host } of office.pis) host.parts.clock.step(10 * DAY_MS);
+  await run(office, 20 * SECOND_MS);
+  assert.deepEqual(olderHistoryTable.rows(hall.context.replica), []);
+  assert.ok(Number((await chart(lab, 810))[0]) <= 730);
+  assert.deepEqual(await chart(hall, 810), [800, true]);
+
+  mock.restore();
+  await run(office, MINUTE_MS);
+  assert.deepEqual(await chart(lab, 810), [800, true]);
 });
 
 test("history that only an offline Pi has is missing, and arrives when that Pi returns", async (t) => {

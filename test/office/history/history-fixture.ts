@@ -19,6 +19,7 @@ export const HOUR_MS = 60 * MINUTE_MS;
 /** Midnight. */
 export const START_MS = Date.UTC(2026, 2, 1);
 
+/** The retention of an office that has limited its hourly averages to two years. */
 const RETENTION = { raw: 48, minute: 30, hour: 73 };
 
 const hash = (bytes: Uint8Array) => new Uint8Array(createHash("sha256").update(bytes).digest());

@@ -27,12 +27,15 @@ import {
 } from "../tables.ts";
 
 /**
- * How many spans of each tier are in `historyTable`: as many as the default retention keeps. Each
- * tier has its own entry, so only 2 kB of the 4 kB are sent every hour.
+ * How many spans of each tier are in `historyTable`: two days of readings, a month of minutes and
+ * two years of hours. Each tier has its own entry, so only 2 kB of the 4 kB are sent every hour.
  */
 export const PUBLISHED_MAX: Readonly<Record<Tier, number>> = { raw: 48, minute: 32, hour: 75 };
 
-/** The limit for a tier, with the older spans. Their hashes take a sixth of a Pi's quota. */
+/**
+ * The limit for a tier, with the older spans. Their hashes take a sixth of a Pi's quota. The hours
+ * add 1.4 kB a year, so they stay well below this for the 100 years of their default retention.
+ */
 const ALL_PUBLISHED_MAX = 64 * SPANS_MAX;
 
 /** A span that its origin has closed, with the hash of its manifest. */
