@@ -43,7 +43,8 @@ export async function activityOf(
   const history = sources.context.use(historyFeature);
   const prepared = isShort ? await history.prepareToRead(span) : undefined;
   const { flags, targets } = isShort ? await readMinutes(sources, room, span) : NO_ACTIVITY;
-  const complete = prepared?.isComplete() ?? true;
+  const complete =
+    prepared === undefined || (prepared.isComplete() && sources.cache.isComplete(span));
 
   // Lists when something was measured, and when it was on. Returns null if it was never measured.
   const findPeriods = (knownFlag: number, activeFlag: number) => {

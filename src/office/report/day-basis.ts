@@ -30,6 +30,8 @@ export interface BasisReview {
   /** The basis that the summary has once the rooms of `improvedPis` have been computed again. */
   readonly basis: Basis;
   readonly improvedPis: ReadonlySet<NodeId>;
+  /** The Pis whose history has more readings than the summary was computed from. */
+  readonly grownPis: ReadonlySet<NodeId>;
   /** Whether the basis has minutes for every Pi that has published the day. */
   readonly hasMinutes: boolean;
   /** Whether a Pi's history has gained readings, but no longer has the summary's level of detail. */
@@ -46,6 +48,7 @@ export async function reviewBasis(
   const qualities = new Map(saved?.qualities);
   const counts = new Map(saved?.counts);
   const improvedPis = new Set<NodeId>();
+  const grownPis = new Set<NodeId>();
   let isOutgrown = false;
 
   // A summary also depends on the last hours of the day before.
@@ -75,6 +78,7 @@ export async function reviewBasis(
     const hasOtherReadings = hasGrown || (hasSettledAnew && known.readings > 0);
     const isImproved = hasMoreDetail || (hasOtherReadings && quality >= known.quality);
     if (isImproved) improvedPis.add(pi);
+    if (hasGrown && (counts.has(pi) || known.quality === 0)) grownPis.add(pi);
     qualities.set(pi, Math.max(known.quality, quality));
 
     // An outgrown summary keeps its old version, so that we go on asking for a better one. Without a
@@ -91,7 +95,7 @@ export async function reviewBasis(
     ([pi, offered]) => offered === 0 || (qualities.get(pi) ?? 0) > ONLY_HOURS,
   );
   const basis = { qualities: [...qualities], counts: [...counts] };
-  return { basis, improvedPis, hasMinutes, isOutgrown };
+  return { basis, improvedPis, grownPis, hasMinutes, isOutgrown };
 }
 
 /** Prepares a neighbour's summary, so that this Pi computes it again where it has as much detail. */

@@ -222,7 +222,7 @@ export class ReportJob {
       }
     }
 
-    this.document.complete = isComplete();
+    this.document.complete = isComplete() && this.cache.isComplete([fromMs, untilMs]);
 
     // Leave out the rooms that didn't exist on any day of the period.
     await this.finish(

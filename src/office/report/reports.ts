@@ -15,7 +15,7 @@ import type { ExportSource } from "../history/csv-export.ts";
 import { ONLY_HOURS } from "../history/days.ts";
 import { historyFeature } from "../history/feature.ts";
 import type { History } from "../history/history.ts";
-import type { CalculatedQuery } from "../history/rows.ts";
+import type { CalculatedQuery, CalculatedRows } from "../history/rows.ts";
 import { explainIncomplete } from "../history/shared/incomplete.ts";
 import { SLICE_MS_MAX } from "../history/slices.ts";
 import { REPORT_DAYS } from "../history/storage/tiers.ts";
@@ -43,6 +43,9 @@ const RECORD_SETTINGS_MS = 5 * SECOND_MS;
 const PREPARE_AFTER_MS = 20 * MINUTE_MS;
 /** How many past days are summarised. By default, per-minute readings are kept this long. */
 const PREPARED_DAYS = 30;
+
+type RoomFigures = Pick<schemas.ReportDocument, "rooms" | "complete">;
+const NO_FIGURES: RoomFigures = { rooms: [], complete: true };
 
 export class Reports implements Service, ExportSource {
   /** The history of the settings, so that each day is judged by those that applied at the time. */
@@ -128,14 +131,14 @@ export class Reports implements Service, ExportSource {
   }
 
   /** Returns the rooms' figures for up to a month, or none if they aren't ready soon. */
-  async roomsDuring([fromMs, toMs]: Span): Promise<schemas.ReportDocument["rooms"]> {
-    if (toMs - fromMs > ACTIVITY_DAYS_MAX * DAY_MS) return [];
+  async roomsDuring([fromMs, toMs]: Span): Promise<RoomFigures> {
+    if (toMs - fromMs > ACTIVITY_DAYS_MAX * DAY_MS) return NO_FIGURES;
 
     const span = [fromMs - (fromMs % MINUTE_MS), toMs - (toMs % MINUTE_MS)] as const;
     try {
-      return (await this.soFar({ span })).rooms;
+      return await this.soFar({ span });
     } catch (error) {
-      if (error instanceof Refused) return [];
+      if (error instanceof Refused) return NO_FIGURES;
       throw error;
     }
   }
@@ -166,11 +169,22 @@ export class Reports implements Service, ExportSource {
   }
 
   /** Returns the rows of a calculated kind, which end where a report would end. */
-  calculate(query: CalculatedQuery) {
+  calculate(query: CalculatedQuery): CalculatedRows {
     const { context, terms, cache } = this;
     const endMs = findSummaryEnd(context);
     const toMs = Math.min(query.toMs - (query.toMs % MINUTE_MS), endMs);
-    return { toMs, batches: calculateRows({ context, terms, cache }, { ...query, toMs }, endMs) };
+    const span = [query.fromMs, toMs] as const;
+    const isComplete = cache.isComplete(span);
+    const isIntact = this.history.watchReads();
+
+    // A download says at its start whether it is complete. If that turns out to be wrong, it fails
+    // at its end, so that the next attempt knows about all of its days.
+    async function* readChecked() {
+      yield* calculateRows({ context, terms, cache }, { ...query, toMs }, endMs);
+      if (!isIntact()) throw new Error("the history is damaged");
+      if (isComplete && !cache.isComplete(span)) throw new Error("a day's summary lacks readings");
+    }
+    return { toMs, isComplete, batches: readChecked() };
   }
 
   /** Returns the finished report, however long that takes. Throws `Refused`. */

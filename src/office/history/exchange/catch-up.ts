@@ -162,6 +162,8 @@ export class CatchUp {
     const isGap = (span: MissingSpan) =>
       !span.isFollowed && span.denials < DENIALS_MAX && isInPeriod(span);
 
+    if ([...this.offers.values()].some(({ offer }) => isInPeriod(offer))) return "fetching";
+
     const missing = this.inventory.listMissing();
     if (missing.some((span) => span.failures < FAILURES_MAX && isGap(span))) return "fetching";
     if (this.wasIsolatedBefore(toMs)) return "unavailable";
@@ -226,7 +228,10 @@ export class CatchUp {
   }
 
   private *listFetches(): Generator<() => Promise<void>> {
-    for (const key of [...this.offers.keys()]) yield () => this.takeOffer(key);
+    // An offer stays listed until it has been merged, because answers are incomplete until then.
+    for (const key of [...this.offers.keys()]) {
+      yield () => this.takeOffer(key).finally(() => this.offers.delete(key));
+    }
     for (const span of this.listDue()) {
       yield async () => this.noteOutcome(span, await this.completeSpan(span));
     }
@@ -235,7 +240,6 @@ export class CatchUp {
   /** Merges a peer's copy of one of our own spans. `give-back.ts` then publishes the result. */
   private async takeOffer(key: string): Promise<void> {
     const { from, offer } = this.offers.get(key) ?? {};
-    this.offers.delete(key);
     const peer = from && findReachedPeer(this.context, from);
     if (offer === undefined || peer === undefined || !this.recorder.isReady()) return;
 
@@ -430,9 +434,13 @@ export class CatchUp {
 
   /** A node that is cut off from the office doesn't even hear of the spans that it is missing. */
   private wasIsolatedBefore(wallMs: Millis): boolean {
-    const { self, replica, clock } = this.context;
+    const { self, replica, clock, overlay } = this.context;
     const forMs = isolatedMs(replica, self, clock.monotonicMs());
-    return forMs !== undefined && clock.wallMs() - forMs < wallMs;
+    if (forMs === undefined) return false;
+
+    // After a restart, only the peers can tell whether the card has all of the hour that was open.
+    const sinceMs = clock.wallMs() - forMs;
+    return (overlay.hasSynchronised() ? sinceMs : spanStart("raw", sinceMs)) < wallMs;
   }
 
   private hasOtherNodes(): boolean {

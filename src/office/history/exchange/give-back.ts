@@ -13,8 +13,10 @@
 import { fromHex } from "#base/bytes/bytes";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
+import type { Span } from "../charts.ts";
 import type { Recorder } from "../recorder.ts";
 import type { HashedSpan } from "../storage/file-port.ts";
+import type { Gap } from "./catch-up.ts";
 import type { AheadSpan, Inventory } from "./inventory.ts";
 import type { Publisher } from "./publisher.ts";
 import { findReachedPeer, type HistoryRequests, isReached } from "./requests.ts";
@@ -38,7 +40,17 @@ interface GiveBackParts {
   readonly requests: HistoryRequests;
 }
 
+/** The hashes that a node has published before it heard from its peers. */
+interface UnconfirmedHashes {
+  /** The end of the last hour that the node had published before. */
+  readonly fromMs: Millis;
+  /** The monotonic time by which the peers have offered anything more, once they are connected. */
+  confirmedAtMs: Millis | undefined;
+}
+
 export class GiveBack {
+  private unconfirmed: UnconfirmedHashes | undefined;
+
   constructor(
     private readonly context: FeatureContext,
     private readonly parts: GiveBackParts,
@@ -62,10 +74,41 @@ export class GiveBack {
       else this.offer(copy);
     }
 
+    if (toPublish.length > 0) this.noteUnconfirmed();
+    this.planConfirmation();
+
     // The inventory settles a span as soon as it finds the new hash among the verified ones.
     for (const copy of toPublish) inventory.verified.add(copy);
     publisher.publish(toPublish);
     inventory.refresh();
+  }
+
+  /**
+   * Says whether peers may be about to give back readings of a period. A node that started alone
+   * can't tell whether its card is an older copy, and its new hashes hide the earlier ones.
+   */
+  findGap([, toMs]: Span): Gap | undefined {
+    this.planConfirmation();
+    const { fromMs = Infinity, confirmedAtMs = 0 } = this.unconfirmed ?? {};
+    const isAwaited = toMs > fromMs && this.context.clock.monotonicMs() < confirmedAtMs;
+    return isAwaited ? "fetching" : undefined;
+  }
+
+  private noteUnconfirmed(): void {
+    const { self, replica, overlay } = this.context;
+    const hasPeers = [...replica.origins()].some(({ origin }) => origin !== self);
+    if (!hasPeers || overlay.hasSynchronised()) return;
+
+    const fromMs = this.parts.inventory.closedUntilMs(self);
+    this.unconfirmed ??= { fromMs, confirmedAtMs: undefined };
+  }
+
+  /** A peer first fetches the new version and then waits, so this allows twice its wait. */
+  private planConfirmation(): void {
+    const { clock, overlay } = this.context;
+    if (this.unconfirmed === undefined || !overlay.hasSynchronised()) return;
+
+    this.unconfirmed.confirmedAtMs ??= clock.monotonicMs() + 2 * WAIT_MS_MIN + this.spreadMs();
   }
 
   /** Whether it is time to give a span back. The first call plans that time. */
@@ -106,9 +149,13 @@ export class GiveBack {
   }
 
   private planAttempt({ attempts }: AheadSpan): Millis {
-    const { clock, random, replica } = this.context;
-    const spreadMs = SPREAD_MS_PER_NODE * [...replica.origins()].length * random.next();
+    const { clock, random } = this.context;
+    const spreadMs = this.spreadMs() * random.next();
     return clock.monotonicMs() + Math.min(WAIT_MS_MAX, WAIT_MS_MIN * 2 ** attempts) + spreadMs;
+  }
+
+  private spreadMs(): Millis {
+    return SPREAD_MS_PER_NODE * [...this.context.replica.origins()].length;
   }
 
   private mayPublish({ origin }: AheadSpan): boolean {

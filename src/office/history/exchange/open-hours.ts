@@ -106,12 +106,13 @@ export class OpenHours {
    */
   async fillBefore(toMs: Millis, origins: readonly NodeId[] = []): Promise<void> {
     const { self, replica, timers } = this.context;
-    const others = [...replica.origins()].flatMap(({ origin }) => (origin === self ? [] : origin));
-    const unfilled = others.filter((origin) => !this.filledIn.has(origin));
+    const all = [...replica.origins()].map(({ origin }) => origin);
+    const unfilled = all.filter((origin) => !this.filledIn.has(origin));
     for (const origin of [...unfilled, ...this.missed.take()]) this.suspect(origin);
 
+    // This node's own hours are always wanted, because a damaged card may have lost whole series.
     const wanted = [...this.withGaps, ...this.fetchesInProgress.keys()]
-      .filter((origin) => origin !== self && (origins.length === 0 || origins.includes(origin)))
+      .filter((origin) => origin === self || origins.length === 0 || origins.includes(origin))
       .filter((origin) => this.isOpenBefore(origin, toMs));
     for (const origin of wanted) this.awaited.add(origin);
 

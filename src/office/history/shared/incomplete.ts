@@ -8,12 +8,10 @@ import type { HistorySpaceDocument } from "../schemas.ts";
 /** The state of a Pi's whole history, as in `GET /v1/history/space`. */
 type CatchUpState = Pick<HistorySpaceDocument, "complete" | "progress">;
 
-/** The progress to report if the Pi has caught up just after it gave an incomplete answer. */
-const NEARLY_DONE = 0.99;
-
 /** Returns the explanation for an incomplete answer. Use `refusalIn` to translate it. */
 export function explainIncomplete({ complete, progress }: CatchUpState): CodedDiagnosis {
-  if (progress === null && !complete) return refusal("history-missing");
+  if (progress !== null)
+    return refusal("history-fetching", { percent: Math.round(100 * progress) });
 
-  return refusal("history-fetching", { percent: Math.round(100 * (progress ?? NEARLY_DONE)) });
+  return refusal(complete ? "history-unread" : "history-missing");
 }

@@ -138,6 +138,8 @@ export interface HistoryState {
   /** Bytes in use. The file can be larger. */
   readonly bytes: number;
   readonly failure: StoreFailure | undefined;
+  /** How many reads have failed, and have therefore returned an empty result. */
+  readonly failedReads: number;
   /** Where a damaged file was moved. */
   readonly movedAside: string | undefined;
 }

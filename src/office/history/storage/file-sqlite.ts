@@ -96,6 +96,7 @@ export class SqliteHistory implements HistoryFile, Copyable {
   private status: "open" | "closed" | "newer" = "open";
   private failure: StoreFailure | undefined;
   private movedAside: string | undefined;
+  private failedReads = 0;
   /** The device and inode of the opened file, to notice when it has been deleted or replaced. */
   private fileId: string | undefined;
   /**
@@ -247,9 +248,9 @@ export class SqliteHistory implements HistoryFile, Copyable {
   }
 
   state(): HistoryState {
-    const { failure, movedAside } = this;
+    const { failure, movedAside, failedReads } = this;
     const bytes = this.connection === undefined ? 0 : this.read(() => this.bytesInUse(), 0);
-    return { bytes, failure, movedAside };
+    return { bytes, failure, movedAside, failedReads };
   }
 
   async copyTo(path: string): Promise<void> {
@@ -299,6 +300,7 @@ export class SqliteHistory implements HistoryFile, Copyable {
     try {
       return query(this.connected().statements);
     } catch (error) {
+      this.failedReads += 1;
       this.handleFailure(error);
       return fallback;
     }

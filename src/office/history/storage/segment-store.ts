@@ -134,6 +134,13 @@ export class SegmentStore {
     });
   }
 
+  /** Returns the stored roll-ups that overlap a period, apart from early ones. */
+  finishedRollUps(state: SeriesState, tier: Tier, fromMs: Millis, toMs: Millis): PackedSegment[] {
+    const range = { series: state.number, tier, fromMs: spanStart(tier, fromMs), toMs };
+    const finished = this.file.segments(range).filter(({ seal }) => seal !== "early");
+    return finished.flatMap((row) => this.decode(state, row) ?? []);
+  }
+
   /** Returns the intact segments that start at or after `fromMs`, and before `toMs`. */
   range(state: SeriesState, tier: Tier, fromMs: Millis, toMs: Millis): readonly Segment[] {
     return this.packed(state, tier, fromMs, toMs).map(unpackSegment);
