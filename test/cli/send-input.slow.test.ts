@@ -1,12 +1,14 @@
 import assert from "node:assert/strict";
-import { Readable } from "node:stream";
+import { PassThrough, Readable } from "node:stream";
 import test from "node:test";
+import { measurementOf } from "#base/readings/custom-kind";
 import { KIND_NAMES } from "#base/readings/kind";
 import { ApiError, unreachable } from "#cli/client";
 import { type GivenFields, parseLine, type SentItem } from "#cli/commands/send/line";
 import { ReadingStream } from "#cli/commands/send/stream";
 import type { PushOutcome } from "#feature/push-outcome";
 import { ACCESS, fakeNode } from "../support/cli-harness.ts";
+import { until } from "../support/until.ts";
 import { runInProcess } from "./in-process.ts";
 
 const START_MS = Date.UTC(2026, 11, 1);
@@ -165,6 +167,34 @@ test("unsupported kinds are named once, with the complete list of kinds", async 
   const { url } = await fakeNode(context, { "/v1/access": ACCESS });
   const { stderr } = await runInProcess(["send", "lab", "smell", "18", "--node", url], {});
   assert.ok(stderr.includes(`"smell". Choose from${kinds}`), stderr);
+});
+
+test("a running command learns of a measurement that is added later", async () => {
+  const tank = measurementOf("custom_Tank_level_L");
+  const sent: SentItem[] = [];
+  const stream = new ReadingStream({
+    clock: { monotonicMs: () => 0, wallMs: () => START_MS },
+    signal: new AbortController().signal,
+    backlog: { save() {}, close() {} },
+    measurements: [],
+    fetchMeasurements: async () => [tank],
+    warn() {},
+    async sleep() {},
+    async post(readings) {
+      sent.push(...readings);
+      return { accepted: readings.length };
+    },
+  });
+
+  const input = new PassThrough();
+  const sending = stream.send(input, { room: "cellar" });
+  await until("the measurement is sent", () => {
+    input.write("Tank level: 812 L\n");
+    return sent.length > 0;
+  });
+  input.end();
+  await sending;
+  assert.equal(sent[0]?.kind, tank.kind);
 });
 
 test("readings that the Pi has used aren't sent again when it refuses others", async () => {
