@@ -6,6 +6,7 @@ import test, { type TestContext } from "node:test";
 import { textsIn } from "#base/language/translate";
 import { MINUTE_MS } from "#base/time/time";
 import type { DeviceDetailsDocument, DeviceSettings } from "#office/devices/schemas";
+import { settingsFeature } from "#office/settings/feature";
 import type { RuleDocument, SettingsDocument } from "#office/settings/schemas";
 import { until } from "../support/until.ts";
 import { chooseAction, skip, waitForText } from "./chromium.ts";
@@ -161,6 +162,38 @@ test("the dashboard says what a change affects, and helps to repair it", {
     const refusals = page.getByText(/can't be removed/).filter({ visible: true });
     await refusals.first().waitFor();
     assert.equal(await refusals.count(), 1);
+  });
+
+  await context.test("a new unit corrects the label, or is a new measurement", async () => {
+    await pi.setOffice({ measurements: { depth: { unit: "cm" } } });
+    await addDevice("gauge", { room: "Cellar" });
+    await open("settings/measurements");
+    await pi.call("POST /v1/readings", { sensor: "gauge", depth: 2 });
+    await pi.office.run(MINUTE_MS);
+    const hasUnits = (expected: string) =>
+      until(`the units are ${expected}`, () => {
+        const { measurements } = pi.use(settingsFeature).now;
+        return measurements.map(({ unit }) => unit).join() === expected;
+      });
+    const saveUnit = async (unit: string) => {
+      await page.locator(".measurement").getByLabel("Unit").fill(unit);
+      await press("Save");
+    };
+
+    await saveUnit("mm");
+    await page.getByLabel(/^Yes, show all past readings/).check();
+    await inspect(page, "unit-question");
+    await press("Save");
+    await hasUnits("mm");
+    await press("Undo");
+    await hasUnits("cm");
+    await page.getByText(textsIn("en", "settings")("undone")).waitFor();
+
+    await saveUnit("m");
+    await press("No, add a new measurement");
+    await page.keyboard.type("Well depth");
+    await press("Save");
+    await hasUnits("cm,m");
   });
 
   await context.test("a new topic is the same sensor, or another one", async () => {

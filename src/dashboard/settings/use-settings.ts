@@ -23,6 +23,7 @@ import { useSaveEdit } from "../forms/use-save-edit.tsx";
 import { useLocale } from "../texts/locale.ts";
 import { type SettingsDraft, settingsDraft } from "./draft.ts";
 import { settingFields } from "./setting-fields.ts";
+import { withUnitsRestored } from "./unit-question.tsx";
 
 const PATH = "/v1/settings";
 
@@ -99,7 +100,7 @@ export function useSettings(texts: SettingsTexts, office: LiveOffice) {
     });
 
     const canUndo = result.ok && keepsSecrets(replaced, result.document.values);
-    const undo = canUndo && { undo: { base: result.document.values, values: replaced } };
+    const undo = canUndo && { undo: planUndo(replaced, result.document.values) };
     await showResult(result, { text: successText, ...undo });
     return result.ok;
   };
@@ -147,6 +148,10 @@ export function useSettings(texts: SettingsTexts, office: LiveOffice) {
     saveDraft,
     conflictDialog,
   };
+}
+
+function planUndo(replaced: Values, saved: Values): SettingsChange {
+  return { base: saved, values: withUnitsRestored(replaced, saved) };
 }
 
 /** Returns the first two parts of each key that a patch changes, such as `office.quiet_hours`. */

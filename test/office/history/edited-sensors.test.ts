@@ -306,7 +306,8 @@ test("a removed device and a removed measurement keep their names", async (conte
   await add("gauge", lab, { name: "Roof gauge" });
   await push(lab, "gauge", 80, kind);
   await pass();
-  await hall.setOffice({ measurements: { [kind]: { name: "Rainwater", unit: "litres" } } });
+  const renamed = { name: "Rainwater", unit: "litres", relabel_from: "L" };
+  await hall.setOffice({ measurements: { [kind]: renamed } });
   await call("DELETE /v1/devices/gauge");
   await hall.setOffice({ measurements: { [kind]: null } });
 

@@ -25,7 +25,10 @@ import { testResultSchema } from "#integrations/schemas";
 import { type SettingsDocument, settingsSchema } from "#office/settings/schemas";
 import { itemNoun } from "#office/settings/shared/item-id";
 import type { Cli } from "../../cli.ts";
+import { ApiError } from "../../client.ts";
+import { forShell } from "../../format.ts";
 import { apiAction, apiCommand, type CommandFile } from "../../options.ts";
+import { confirm, hasKeyboard } from "../../prompt.ts";
 import { findByNameOrId } from "../devices/lookup.ts";
 import { addConflictCommands } from "./conflicts.ts";
 import { exportOffice, importOffice, readOfficeFile, withLineNumbers } from "./office-file.ts";
@@ -82,6 +85,32 @@ async function change(cli: Cli, patch: Values): Promise<SettingsDocument> {
   return cli.api.checked(PATH, await cli.api.send("PATCH", PATH, patch), settingsSchema);
 }
 
+/** Saves the patch of one setting. If the Pi asks what a new unit means, the user is asked. */
+async function changeOrAsk(cli: Cli, patch: Values): Promise<SettingsDocument> {
+  try {
+    return await change(cli, patch);
+  } catch (error) {
+    const [mistake] = error instanceof ApiError ? error.errors : [];
+    if (mistake?.type !== "measurement-has-readings") throw error;
+
+    const { text: name, unit = "" } = mistake.figures ?? {};
+    const [id = "", fields] = Object.entries(mappingOf(patch.measurements))[0] ?? [];
+    const confirmed = { ...mappingOf(fields), relabel_from: unit };
+    const explanation =
+      `"${name}" already has readings, and a new unit doesn't convert them. ` +
+      "To measure in another unit, add a new measurement with its own name.";
+    if (!hasKeyboard() || cli.json) {
+      const words = [`measurements.${id}`, JSON.stringify(confirmed)].map(forShell).join(" ");
+      const advice = `To only correct the label, run: watercooler settings set ${words}`;
+      throw new ExitError(EXIT.failed, `${explanation}\n${advice}`);
+    }
+
+    cli.stderr(`${explanation}\n`);
+    await confirm("Does the new unit only correct the label of all past readings?");
+    return change(cli, { measurements: { [id]: confirmed } });
+  }
+}
+
 async function showOne(cli: Cli, key: string, current: SettingsDocument): Promise<void> {
   const path = toStoredPath(splitKey(key), await fetchMeasurementsFor(cli, key));
   const value = valueAt(current.values, path);
@@ -108,7 +137,8 @@ async function showOne(cli: Cli, key: string, current: SettingsDocument): Promis
 
 /** Splits a key at its dots, except within a measurement's name, as in `measurements.PM0.3.unit`. */
 function splitKey(key: string): readonly string[] {
-  const [, name, field] = /^measurements\.(.+?)(?:\.(name|unit|aliases))?$/.exec(key) ?? [];
+  const [, name, field] =
+    /^measurements\.(.+?)(?:\.(name|unit|aliases|relabel_from))?$/.exec(key) ?? [];
   if (name === undefined) return key.split(".");
 
   return field ? ["measurements", name, field] : ["measurements", name];
@@ -134,7 +164,7 @@ async function set(cli: Cli, key: string, words: readonly string[]): Promise<voi
   const path = splitKey(key);
   const text = words.join(" ");
   if (text === "null") {
-    return cli.report(await change(cli, withValue({}, path, null)), `Cleared ${key}.\n`);
+    return cli.report(await changeOrAsk(cli, withValue({}, path, null)), `Cleared ${key}.\n`);
   }
 
   // Don't parse secrets as YAML, which could read them as numbers or cut them off at a "#". A
@@ -143,7 +173,7 @@ async function set(cli: Cli, key: string, words: readonly string[]): Promise<voi
   const isText = isLabel || SECRET_NAME.test(path.at(-1) ?? "") || text.startsWith("#");
   const value = isText ? text : parseYamlValue(key, text);
   const before = await fetchMeasurementsFor(cli, key);
-  const saved = await change(cli, withValue({}, path, value));
+  const saved = await changeOrAsk(cli, withValue({}, path, value));
 
   // An unknown name adds a measurement. Say so, because the name may have been mistyped.
   const measurements = await fetchMeasurementsFor(cli, key);
