@@ -7,8 +7,8 @@
 import * as v from "valibot";
 import { err, ok, type Result } from "#base/result";
 import { type MistakeReason, mistakeLine, reasonOfIssue } from "#base/settings/mistake";
-import { isMapping } from "#base/settings/values";
 import { SCHEMA_BY_KEY } from "./office-schema.ts";
+import { removeRetiredSettings } from "./retired-settings.ts";
 import { type ConfigFile, fileSchema } from "./schema.ts";
 import type { LineProblem } from "./yaml-text.ts";
 
@@ -76,24 +76,12 @@ export async function checkConfig(
   if (!parsed.ok) return parsed;
 
   const { value, warnings, explain } = parsed.value;
-  const ignored = [...removeHistoryKeep(value), ...removeEmptyKeys(fileSchema, value)];
+  const ignored = [...removeRetiredSettings(value), ...removeEmptyKeys(fileSchema, value)];
   const problems = findProblems(fileSchema, value).map(withOfficeSettingHint);
   if (problems.length > 0) return err(explain(problems));
 
   for (const line of [...warnings, ...explain(ignored)]) warn(line);
   return ok(value as ConfigFile);
-}
-
-/** Deletes `history.keep`, which version 0.6.0 accepted, so that an updated Pi still starts. */
-function removeHistoryKeep(file: unknown): readonly ConfigMistake[] {
-  if (!isMapping(file)) return [];
-
-  const keys = Object.keys(file.history ?? {});
-  if (keys.some((key) => key !== "keep")) return [];
-
-  Reflect.deleteProperty(file, "history");
-  const message = "this setting is ignored, because every Pi now keeps the whole history";
-  return keys.map((key) => ({ keys: ["history", key], message }));
 }
 
 /** Validates a value and returns its mistakes. As a side effect, it deletes unknown keys. */

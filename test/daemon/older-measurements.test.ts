@@ -6,6 +6,7 @@ import test from "node:test";
 import { SECOND_MS } from "#base/time/time";
 import { currentSettings, officeMeasurements, settingsTable } from "#office/settings/tables";
 import { MemoryOffice, type MemoryPi } from "../support/memory-office.ts";
+import { restartAs } from "./older-pi.ts";
 
 const LIST = ["Nível (percent)", "Gas (m³)", "Consumption (L)", "custom_pH_index"];
 const CONVERTED = [
@@ -17,13 +18,9 @@ const CONVERTED = [
 
 /** Lets a Pi store the list as version 0.8.0, and then updates it. */
 async function updateWithOldList(pi: MemoryPi): Promise<void> {
-  await pi.stop();
-  pi.version = "0.8.0";
-  await pi.start();
+  await restartAs(pi, "0.8.0");
   settingsTable.set(pi.context, "office.measurements", { value: LIST });
-  await pi.stop();
-  pi.version = "0.9.0";
-  await pi.start();
+  await restartAs(pi, "0.9.0");
 }
 
 function listMeasurements({ context }: MemoryPi): string[] {

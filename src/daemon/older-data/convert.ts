@@ -1,7 +1,7 @@
 // Converts the data of earlier versions, so that the rest of the code only knows today's format.
 // `docs/internals/older-data.md` explains the rules for a step.
 //
-// This feature starts before all others. The Pi's row in `nodeTable` therefore still names the
+// The steps run before any other feature starts. The Pi's row in `nodeTable` therefore still names the
 // version that last used the folder, and is only replaced after the steps have finished. A Pi saves
 // its entries in the order of writing, so after a power cut, it either has the whole result or runs
 // the steps again.
@@ -55,16 +55,35 @@ export const conversionFeature: Feature<FeatureContext> = {
   },
   create(context) {
     const version = nodeTable.get(context.replica, context.self, ONLY)?.version;
-    if (version !== undefined) context.run({ start: () => convertData(context, version) });
+    if (version !== undefined && version !== context.version) scheduleConversion(context, version);
     return context;
   },
 };
+
+/**
+ * Converts the data at the first moment at which this Pi can write. That is when the starting mesh
+ * announces this Pi's entries: no other Pi is connected yet, and the history, which listens from
+ * before that moment, hasn't yet noted which sensors count.
+ */
+function scheduleConversion(context: FeatureContext, version: string): void {
+  let state: "waiting" | "started" = "waiting";
+  const convertOnce = () => {
+    if (state === "started") return;
+
+    state = "started";
+    unsubscribe();
+    convertData(context, version);
+  };
+  const unsubscribe = context.mesh.onEntries(convertOnce);
+  // In a simulated office, the mesh is already running when the features are created.
+  context.run({ start: convertOnce });
+}
 
 /** Runs the steps that the data of `version` needs, and saves their writes in one transaction. */
 function convertData(context: FeatureContext, version: string): void {
   const { mesh, log } = context;
   const steps = STEPS.filter(({ before }) => compareVersions(version, before) < 0);
-  if (steps.length === 0 || version === context.version) return;
+  if (steps.length === 0) return;
 
   // On a full disk, the writes still take effect, and are saved together with the new version.
   mesh.writeTogether(() => {

@@ -1,5 +1,5 @@
 // Converts the thermostat modes, the destinations and the kept API tokens of version 0.5.0.
-// `sensor-choices.ts` and `config/renamed-keys.ts` belong to this version too.
+// `sensor-choices.ts`, `sent-advice.ts` and `config/renamed-keys.ts` belong to this version too.
 
 import { record } from "#base/bytes/tlv";
 import type { Change } from "#base/change";

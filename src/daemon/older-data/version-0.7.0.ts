@@ -19,10 +19,8 @@ import { textKey } from "#mesh/tables/keys";
 import { singleWriterTable } from "#mesh/tables/single-writer-table";
 import { openEpisodes, resolvedEpisodes } from "#office/alerts/history/episodes";
 import { currentAlertId } from "#office/alerts/history/former-types";
-import { findAlertingRules } from "#office/alerts/rules/breach";
-import { ruleAlertId } from "#office/alerts/rules/rule-alert";
-import { roomsFeature } from "#office/rooms/feature";
 import { currentSettings } from "#office/settings/tables";
+import { findSentAdvice, recordSentAdvice } from "./sent-advice.ts";
 import type { Writes } from "./step.ts";
 
 type Destination = OfficeSettings["notifications"][number];
@@ -59,6 +57,10 @@ export function* convertNotifications(context: FeatureContext): Writes {
     const current = all.filter(({ id }) => !all.some(({ replaces }) => replaces.includes(id)));
     const entry = buildNextEntry([], { group, address }, readRecords(context, type, current), 0);
     yield logTable.set(context, key, { ...entry, id: FALLBACK_ENTRY_ID });
+    yield* recordSentAdvice(
+      context,
+      current.flatMap(({ topics }) => topics),
+    );
   }
 
   for (const { origin, key } of rows)
@@ -111,7 +113,10 @@ function readRecords(
   const topics = current.flatMap((one) => one.topics);
   if (type === "report") return { reports: topics };
 
-  const firing = [...readAlerts(topics), ...readAdvice(context, topics)];
+  const firing = [
+    ...readAlerts(topics),
+    ...findSentAdvice(context, topics).map(({ id }) => ({ id })),
+  ];
   if (current.every((one) => one.receipts)) {
     return { firing, receipts: current.flatMap((one) => one.receipts ?? []) };
   }
@@ -131,15 +136,5 @@ function readAlerts(topics: readonly string[]): FiringAlert[] {
 
     const reminder = topics.find((other) => other.startsWith(`reminder/${hashOf(topic)}/`));
     return { id, repeatAtMs: Number(reminder?.split("/").at(-1)) || undefined };
-  });
-}
-
-/** In version 0.5.0, the topic of a rule's advice was a hash of the room and the rule's text. */
-function readAdvice({ use }: FeatureContext, topics: readonly string[]): FiringAlert[] {
-  const rooms = use(roomsFeature);
-  const rules = findAlertingRules(rooms.rules());
-  return rooms.known().flatMap(({ room }) => {
-    const sent = rules.filter(({ say }) => topics.includes(hashOf(`${room} ${say}`)));
-    return sent.map(({ id }) => ({ id: ruleAlertId(room, id) }));
   });
 }

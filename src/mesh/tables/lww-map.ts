@@ -498,7 +498,11 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
     const before = this.refreshOutcomes(replica).get(entryKey);
     const edits = this.listEdits(before, valid.value, { ...write, stamp: editStamp }, defaults);
     const items = this.itemsOf(key, before?.winner.value ?? defaults);
-    const itemChanges = changeItems(before?.writes ?? [], items, this.itemsOf(key, value), write);
+    // A fallback records no changes to a set, because those would be added to a person's list.
+    const itemChanges =
+      editStamp === stamp
+        ? changeItems(before?.writes ?? [], items, this.itemsOf(key, value), write)
+        : [];
     const encoded = this.encode(entryKey, { ...write, itemChanges }, edits);
     return this.write(context, key, encoded, "durable");
   }

@@ -9,12 +9,12 @@ import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
 import { endOfDay } from "#base/time/week";
 import { channelOf, deviceOfSensor } from "../devices/shared/device-id.ts";
 import type { ChartSteps, StepFigure } from "../history/chart-steps.ts";
-import type { Charts, Span } from "../history/charts.ts";
+import type { Charts, HistoryQuery, Span } from "../history/charts.ts";
 import { listAbsences } from "../history/edits/series-past.ts";
 import type { SeriesName } from "../history/storage/segment.ts";
 import { pastOccupancy } from "../rooms/occupancy.ts";
 import { sideOf } from "../thermostats/comfort.ts";
-import { OFFICE, ruleFrom, type TermVersion } from "./setting-history.ts";
+import { OFFICE, ruleFrom, type TermValue, type TermVersion } from "./setting-history.ts";
 import { type TemperaturePart, temperatureParts } from "./temperatures.ts";
 
 /** The flags that say which kinds of data were available in a minute. */
@@ -162,7 +162,7 @@ class DayMinutes {
 
   /** Returns the room's values, from the sensors that its settings selected at each time. */
   async readRoom(kind: Kind, figure: StepFigure): Promise<Minutes> {
-    const { charts, room, terms } = this.sources;
+    const { room, terms } = this.sources;
     // Don't use hourly data for occupancy, because it doesn't show how long people were there.
     const isUse = kind === "motion" || kind === "count";
     const tiers = isUse ? (["minute", "raw"] as const) : undefined;
@@ -177,11 +177,23 @@ class DayMinutes {
 
       const query = { room, kind, fromMs, toMs, stepMs: MINUTE_MS, tiers };
       const key = `${kind} ${first}`;
-      const steps = this.steps.get(key) ?? (await charts.steps(query, ruleFrom(value, kind)));
+      const steps = this.steps.get(key) ?? (await this.readSteps(query, value));
       this.steps.set(key, steps);
       values.set(steps.values(figure), first);
     }
     return values;
+  }
+
+  private async readSteps(query: HistoryQuery, term: TermValue<"sensors">): Promise<ChartSteps> {
+    const { charts } = this.sources;
+    const rule = ruleFrom(term, query.kind);
+    const all = await charts.steps(query, rule);
+    const chosen = term.chosen?.[query.kind]?.sensor;
+    if (chosen === undefined) return all;
+
+    // In version 0.5.0, a chosen sensor counted alone for as long as it had a value.
+    const alone = await charts.steps(query, { ...rule, counts: (sensor) => sensor === chosen });
+    return alone.fillGapsFrom(all);
   }
 
   /**

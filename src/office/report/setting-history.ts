@@ -282,14 +282,11 @@ export class Terms {
 
 /** Rebuilds the rule by which a room combined its sensors of one kind, from the recorded term. */
 export function ruleFrom(term: TermValue<"sensors">, kind: Kind): RoomRule {
-  const { nodes, counting, chosen } = term;
+  const { nodes, counting } = term;
   const homes = new Map(Object.entries(term.homes as Record<string, NodeId>));
-  const chosenSensor = chosen?.[kind]?.sensor;
   return {
     nodes: nodes as NodeId[],
-    counts: (sensor) =>
-      (chosenSensor === undefined || chosenSensor === sensor) &&
-      countsForRoom(counting?.[deviceOfSensor(sensor)], sensor, kind),
+    counts: (sensor) => countsForRoom(counting?.[deviceOfSensor(sensor)], sensor, kind),
     homeOf: (sensor) => homes.get(deviceOfSensor(sensor)),
   };
 }

@@ -7,6 +7,7 @@ import * as v from "valibot";
 import { type Values, valueAt, withValue } from "#base/settings/values";
 import { nameKey } from "#mesh/tables/keys";
 import { lwwMap } from "#mesh/tables/lww-map";
+import { writeRecord } from "#mesh/tables/lww-map-write";
 import { meet, Site } from "../../support/office-site.ts";
 
 const KEY = "thing";
@@ -164,4 +165,14 @@ test("a row with more edits than fit into an entry can still be written", () => 
   meet([first, second], 3);
 
   assert.deepEqual(outcomeOn(second), { row, lost: ["lab"] });
+});
+
+test("a deletion that lost in version 0.5.0 doesn't remove the row after an update", () => {
+  const sites = [new Site(1, "a"), new Site(2, "b")] as const;
+  const order = { version: 1, counter: 0, seen: [], below: 0 };
+  sites[0].write(table.entryKey(KEY), writeRecord.encode({ ...order, wallMs: 1, json: "{}" }), 1);
+  sites[1].write(table.entryKey(KEY), writeRecord.encode({ ...order, wallMs: 2 }), 2);
+  meet(sites, 3);
+
+  assert.deepEqual(outcomeOn(sites[0]), { row: {}, lost: [undefined] });
 });
