@@ -47,7 +47,7 @@ const STEPS: readonly { before: string; run(context: FeatureContext): Writes }[]
 export const conversionFeature: Feature<FeatureContext> = {
   // Only earlier versions write these tables. A Pi would report an unknown table as newer data.
   tables: [chosenSensorTable, modesConvertedTable, announcedTable],
-  references: records(["room", "device"], chosenSensorTable),
+  references: records(["room", "device", "measurement"], chosenSensorTable),
   impliedChanges: (changes, { replica }) => outdatedModeChanges(changes, replica),
   convertOfficeFile(original, keptDevices, context) {
     const file = convertExportedEvents(withCurrentKeys(original));

@@ -101,7 +101,7 @@ function convertEvents(events: unknown): unknown[] | undefined {
 
 /**
  * Completes the list of API tokens and join codes that were kept when an administrator was removed.
- * In version 0.5.0, whatever a kept token had created kept working too, without being listed.
+ * In version 0.5.0, whatever a kept token had meanwhile created on another Pi kept working too.
  */
 export function* convertKeptAccess(context: FeatureContext): Writes {
   const { replica } = context;

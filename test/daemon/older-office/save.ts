@@ -1,9 +1,11 @@
 // Lets version 0.5.0 write the three folders again. Run it with the path of a built checkout of the
 // commit 4c81a298: "node --import tsx test/daemon/older-office/save.ts CHECKOUT".
 
+import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { cpSync, mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import type { NewTokenDocument } from "#office/access/schemas";
 import { OLIVIA, TokenHolder } from "../../support/administrator.ts";
 import { NodeProcess } from "../../support/node-process.ts";
 import { RealOffice } from "../../support/real-office.ts";
@@ -54,8 +56,8 @@ async function chooseSensor(): Promise<void> {
   await studio.send("PUT", "/v1/chosen-sensors/studio/temperature", { sensor: "desk" });
 }
 
-/** Removes an administrator but keeps their token "Script", which has created the token "Wall". */
-async function keepToken(): Promise<void> {
+/** Adds two administrators. Returns Ben's ID, and the token "Script" that he has created. */
+async function addAccounts() {
   const api = lab.api ?? "";
   await lab.send("POST", "/v1/administrators", OLIVIA);
   const ben = { name: "Ben", password: "gravel otter plum sonnet" };
@@ -65,21 +67,26 @@ async function keepToken(): Promise<void> {
   const signedIn = new TokenHolder(session.token);
   await signedIn.createToken(api, { name: "Forgotten", role: "view" });
   const wanted = { name: "Script", role: "admin" };
-  const script = await signedIn.send<Record<string, string>>(api, "POST", "/v1/tokens", wanted);
-  await new TokenHolder(script.token ?? "").createToken(api, { name: "Wall", role: "view" });
-  await lab.send("DELETE", `/v1/administrators/${id}?keep=${script.id}`);
+  const script = await signedIn.send<NewTokenDocument>(api, "POST", "/v1/tokens", wanted);
+  return { benId: id, script };
 }
 
-/** One Pi deletes a device while another edits it. In version 0.5.0, the edit won. */
-async function editDeletedDevice(): Promise<void> {
+/**
+ * One Pi deletes a device, and removes Ben but keeps "Script". Meanwhile, another Pi edits that
+ * device, and "Script" creates a token there. In version 0.5.0, the device and the token stayed.
+ */
+async function makeConcurrentChanges(): Promise<void> {
+  const { benId, script } = await addAccounts();
   await hall.addDevice("door", { platform: "push" });
   await office.agreed();
   for (const pi of [hall, studio]) await pi.end("SIGTERM");
   await lab.send("DELETE", "/v1/devices/door");
+  await lab.send("DELETE", `/v1/administrators/${benId}?keep=${script.id}`);
   await lab.end("SIGTERM");
 
   await hall.up();
   await hall.addDevice("door", { platform: "push", name: "Front door" });
+  await new TokenHolder(script.token).createToken(hall.api ?? "", { name: "Wall", role: "view" });
   for (const pi of [lab, studio]) await pi.up();
 }
 
@@ -88,12 +95,13 @@ try {
   await office.agreed();
   await addHeaters();
   await chooseSensor();
-  await keepToken();
   // No rule gives advice, so nothing is ever sent to this address.
   const hook = { to: "webhook", url: "https://hooks.invalid/office", events: ["advice"] };
   await hall.send("PATCH", "/v1/settings", { notifications: { hook } });
-  await editDeletedDevice();
+  await makeConcurrentChanges();
   await office.agreed();
+  assert.match(await lab.text("/v1/tokens"), /"Wall"/);
+  assert.match(await lab.text("/v1/devices"), /"Front door"/);
   for (const pi of office.nodes) await pi.end("SIGTERM");
 
   for (const name of PI_NAMES) {

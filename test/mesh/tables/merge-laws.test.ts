@@ -169,7 +169,7 @@ test("a row with more edits than fit into an entry can still be written", () => 
 
 test("a deletion that lost in version 0.5.0 doesn't remove the row after an update", () => {
   const sites = [new Site(1, "a"), new Site(2, "b")] as const;
-  const order = { version: 1, counter: 0, seen: [], below: 0 };
+  const order = { version: 1, counter: 0, seen: [], below: 0, itemChanges: [] };
   sites[0].write(table.entryKey(KEY), writeRecord.encode({ ...order, wallMs: 1, json: "{}" }), 1);
   sites[1].write(table.entryKey(KEY), writeRecord.encode({ ...order, wallMs: 2 }), 2);
   meet(sites, 3);

@@ -255,3 +255,22 @@ test("a boiler counts for the rooms that have no heater of their own", async (t)
   assert.deepEqual(names.sort(), ["den boiler.0", "hall boiler.1", "lab own"]);
   assert.doesNotMatch(JSON.stringify(await pi.call("GET /v1/readings")), /heating/);
 });
+
+test("a sensor that was chosen in 0.5.0 counted alone, but only while it had a value", async (t) => {
+  const { pi, skip, row } = await labOffice(t);
+  const term = { nodes: [pi.host.id], homes: {}, chosen: { temperature: { sensor: "desk" } } };
+  const changes = [{ fromMs: 1, json: JSON.stringify(term) }];
+  t.mock.method(Terms.prototype, "recordChanges", () => {});
+  settingHistoryTable.set(pi.context, "sensors/lab", { changes });
+  const kinds = [{ fromMs: 1, json: '["temperature"]' }];
+  settingHistoryTable.set(pi.context, "kinds/lab", { changes: kinds });
+
+  pi.measure(21, { sensor: "desk" });
+  pi.measure(35, { sensor: "radiator" });
+  await skip(HOUR_MS);
+  pi.measure(35, { sensor: "radiator" });
+  await skip(8 * DAY_MS);
+
+  // Only the second reading of the radiator made the room too warm.
+  assert.equal((await row()).too_warm_h, 0.37);
+});
