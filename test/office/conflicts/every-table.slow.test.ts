@@ -14,6 +14,7 @@ import { MemoryOffice, type MemoryPi, OFFICE_FEATURES } from "../../support/memo
 /** These tables hold Watercooler's own records, or rows that are added but never edited. */
 const NEVER_EDITED = [
   "admitted",
+  "chosen-sensor",
   "confirmed-room",
   "device-generation",
   "device-past",

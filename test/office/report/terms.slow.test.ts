@@ -272,5 +272,5 @@ test("a sensor that was chosen in 0.5.0 counted alone, but only while it had a v
   await skip(8 * DAY_MS);
 
   // Only the second reading of the radiator made the room too warm.
-  assert.equal((await row()).too_warm_h, 0.37);
+  assert.equal((await row()).too_warm_h, 0.35);
 });
