@@ -7,6 +7,7 @@ import { mqttClimate } from "#firmware-bridge/mqtt/climate";
 import { MqttDiscovery } from "#firmware-bridge/mqtt/discovery";
 import { offersOf } from "#firmware-bridge/mqtt/offers";
 import { MqttValve } from "#firmware-bridge/mqtt/valve";
+import { VALVE_MODELS } from "#firmware-bridge/mqtt/valve-models";
 import { FakeBroker } from "#test/support/fakes/broker";
 import { allModels, convert } from "./models.mjs";
 
@@ -31,7 +32,7 @@ interface Model {
   readonly model: string;
   readonly vendor: string;
   readonly description: string;
-  readonly definition: unknown;
+  readonly definition: { readonly whiteLabel?: readonly { readonly model: string }[] };
   readonly exposes: readonly Expose[];
   readonly messages: readonly { readonly topic: string; readonly payload: string }[];
 }
@@ -362,5 +363,18 @@ console.log(`The mode "heat" would open these fully: ${opened.join(", ")}`);
 
 const unseen = OPEN_IN_HEAT.filter((name) => !opened.includes(name));
 if (unseen.length > 0) console.error(`The checker does not see that for ${unseen.join(", ")}.`);
+
+// A valve that we know by name must be set to "auto" if, and only if, "heat" opens it fully.
+const misplaced = Object.entries(VALVE_MODELS).flatMap(([mode, names]) =>
+  names.filter((name) => {
+    const model = models.find(
+      (one) =>
+        one.model === name || one.definition.whiteLabel?.some((label) => label.model === name),
+    );
+    return model === undefined || opened.includes(model.model) !== (mode === "auto");
+  }),
+);
+if (misplaced.length > 0) console.error(`valve-models.ts is wrong about ${misplaced.join(", ")}.`);
+
 const isWrong = [...byResult.keys()].some((line) => line.includes("WRONG"));
-process.exit(isWrong || unseen.length > 0 ? 1 : 0);
+process.exit(isWrong || unseen.length > 0 || misplaced.length > 0 ? 1 : 0);

@@ -1,7 +1,9 @@
 // Lets tests of real nodes describe their setup with the same `Change`s as tests in memory do.
 
 import type { Change } from "#base/change";
+import { mayKeepHeating } from "#base/readings/fail-safe";
 import { type Values, withValue } from "#base/settings/values";
+import { failSafeOf } from "#firmware-bridge/actuators/catalogue";
 import { toApiSettings } from "#office/devices/stored-settings";
 import { until } from "./until.ts";
 
@@ -52,7 +54,9 @@ async function requestChange({ key, value }: Change, all: readonly Change[], sen
   switch (table) {
     case "device": {
       const password = all.find((one) => one.key === `device-password/${id}`)?.value;
-      return putOrDelete(`/v1/devices/${id}`, { ...toApiSettings(fields), password });
+      const needsCutOff = mayKeepHeating(failSafeOf(fields.platform), fields, "may-be-on-pi");
+      const statement = needsCutOff && { has_cut_off: true };
+      return putOrDelete(`/v1/devices/${id}`, { ...toApiSettings(fields), password, ...statement });
     }
     case "device-password":
       if (all.some((one) => one.key === `device/${id}`)) return;

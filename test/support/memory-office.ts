@@ -393,7 +393,9 @@ export class MemoryOffice {
   /** Set it before the Pis are added, to give them Bluetooth radios. */
   air: FakeAir | undefined;
   /** Discovered devices, and MQTT actuators with a `state_topic`, have their real drivers. */
-  readonly broker = new FakeBroker();
+  readonly broker = new FakeBroker({
+    set: (afterMs, run) => this.world.scheduler.set(afterMs, run),
+  });
   openBroker = (pi: MemoryPi) => this.broker.opener(pi);
   /** The addresses that a Pi announces for its API. Replace it if a browser would try them. */
   urlsOf = (pi: MemoryPi) => [`http://192.0.2.${this.pis.indexOf(pi) + 1}:8080`];

@@ -5,7 +5,7 @@
 
 import * as v from "valibot";
 import { ACTUATOR_KINDS, type ActuatorKind } from "#base/readings/actuator";
-import type { FailSafe } from "#base/readings/fail-safe";
+import { type FailSafe, mustStopAlone } from "#base/readings/fail-safe";
 import { suchAs } from "#base/settings/mistake";
 import {
   durationText,
@@ -24,6 +24,7 @@ import {
 import { hashOf } from "#base/text/room-name";
 import { HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
 import { type DiscoveryRules, macDigits } from "../discoverable.ts";
+import type { MqttPlugDriver } from "../mqtt/last-will.ts";
 import { discoverableEntity, entitySettings } from "../mqtt/settings.ts";
 import { chip, type OutputOf, pin } from "../sensors/platform.ts";
 import { discoveredInLan, lanSettings } from "../wifi/platforms.ts";
@@ -50,8 +51,8 @@ export const actuatorSettings = {
     oneOf(["off", "on"]),
     "off",
     "The state that the actuator is switched to when Watercooler starts or stops, or if there " +
-      "is a fault. If all Pis fail, only a wired relay or a device with its own timer goes to " +
-      "this state. Other devices stay as they are.",
+      "is a fault. If all Pis fail, only a wired relay, a device with its own timer and a heater " +
+      "on MQTT go to this state. Other devices stay as they are.",
   ),
   max_run_time: safetyLimit(
     "The longest time that the actuator can stay on, even during a manual override. " +
@@ -147,13 +148,15 @@ export interface ActuatorPlatform {
   readonly description: string;
   readonly settings: v.ObjectEntries;
   /**
-   * The mechanism that takes over when all Pis fail. People are warned about a heater that would
-   * stay on.
+   * The mechanism that takes over when all Pis fail. A heater that would stay on needs a cut-off of
+   * its own.
    * - "wiring": the device falls to its safe state when its Pi stops.
    * - "timer": the Pis keep renewing a timer in the device. An "off-timer" can only switch off.
    * - "command-timer": the user's own commands can set such a timer. `on` and `off` name the
    *   settings that hold these commands.
    * - "thermostat": the device keeps its last setpoint, using its own thermometer.
+   *
+   * With `last_will`, the MQTT broker switches off a heater that has no timer.
    */
   readonly failSafe: FailSafe;
   /** Product names that people might enter as the platform. The error then suggests this one. */
@@ -219,6 +222,18 @@ function esphomeEntity(kind: ActuatorKind, example: string) {
     id: (found) => `esphome-${macDigits(found.mac)}-${hashOf(String(found.entity))}`,
   };
   return { isInNetwork: true as const, settings: { ...lanSettings, entity }, discoverable };
+}
+
+/** Gives a heater's MQTT plug a last will, unless its commands set a timer. */
+async function withLastWill(
+  plug: MqttPlugDriver,
+  config: CommonActuator,
+  deps: ActuatorDeps,
+): Promise<ActuatorDriver> {
+  if (plug.hasTimer || !mustStopAlone(config)) return plug;
+
+  const { PlugWithWill } = await import("../mqtt/last-will.ts");
+  return new PlugWithWill(plug, deps);
 }
 
 const OFF_URL_HELP =
@@ -339,7 +354,7 @@ export const ACTUATOR_PLATFORMS = {
   }),
   mqtt: platform({
     description: "Any device that can be switched with an MQTT message.",
-    failSafe: { type: "command-timer", on: "on_text", off: "off_text" },
+    failSafe: { type: "command-timer", on: "on_text", off: "off_text", last_will: true },
     isInNetwork: true,
     settings: {
       topic: v.pipe(
@@ -362,19 +377,19 @@ export const ACTUATOR_PLATFORMS = {
     hardware: ({ topic, on_text, off_text }) => nameCommands(topic, [off_text, on_text]),
     create: async (config, deps) => {
       const { MqttActuator } = await import("./mqtt.ts");
-      return new MqttActuator(config, deps);
+      return withLastWill(new MqttActuator(config, deps), config, deps);
     },
   }),
   mqtt_switch: platform({
     description: "A plug or relay that is discovered over MQTT, such as a Zigbee plug.",
-    failSafe: { type: "none" },
+    failSafe: { type: "none", last_will: true },
     isInNetwork: true,
     products: ["zigbee2mqtt"],
     settings: entitySettings,
     discoverable: discoverableEntity("switch"),
     create: async (config, deps) => {
       const { MqttSwitch } = await import("../mqtt/switch.ts");
-      return new MqttSwitch(config, deps);
+      return withLastWill(new MqttSwitch(config, deps), config, deps);
     },
   }),
   mqtt_valve: platform({
@@ -388,8 +403,9 @@ export const ACTUATOR_PLATFORMS = {
           oneOf(["heat", "auto"]),
           v.description(
             "The mode in which the valve maintains a set temperature. Check the documentation " +
-              "for your model, because some valves stay fully open in `heat` mode. By default, a " +
-              "valve that has both modes stays in its current mode.",
+              "for your model, because some valves stay fully open in `heat` mode. By default, " +
+              "Watercooler selects the right mode if it knows the model. Any other valve that has " +
+              "both modes stays in its current mode.",
           ),
         ),
       ),

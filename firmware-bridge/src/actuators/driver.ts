@@ -21,7 +21,10 @@ export interface ActuatorStatus {
   readonly mac?: string | undefined;
   /** The time since the device started, accurate to a second. It is used to detect restarts. */
   readonly uptimeMs?: Millis | undefined;
-  /** The cause of the last change. A "command" may also have come from another program. */
+  /**
+   * The cause of the last change. A "command" may also have come from another program, and a
+   * "timer" may also be a last will.
+   */
   readonly cause?: "button" | "timer" | "restart" | "command" | undefined;
   /**
    * The time until the device's own timer switches it back. Not every running timer is reported.
@@ -79,6 +82,11 @@ export interface ActuatorDriver {
   close(): Promise<void>;
   /** Removes a timer that the device has stored as a setting. Only call it in the safe state. */
   removeTimer?(): Promise<void>;
+  /**
+   * Makes `close` leave the device's last will with the broker, which then ends the run unless a Pi
+   * takes the device over. Returns false if that isn't possible.
+   */
+  keepWill?(): boolean;
 }
 
 export type ClimateJob = "heating" | "cooling";

@@ -5,12 +5,8 @@ import type { DeviceBroker } from "#base/device-broker";
 import type { Switched } from "#base/readings/actuator";
 import { hasSeconds } from "#base/readings/fail-safe";
 import type { Millis } from "#base/time/time";
-import {
-  type ActuatorDeps,
-  type ActuatorDriver,
-  type ActuatorStatus,
-  withSeconds,
-} from "./driver.ts";
+import type { MqttPlugDriver } from "../mqtt/last-will.ts";
+import { type ActuatorDeps, type ActuatorStatus, withSeconds } from "./driver.ts";
 import { parseReportedState } from "./mqtt-report.ts";
 
 interface MqttActuatorConfig {
@@ -22,7 +18,7 @@ interface MqttActuatorConfig {
 }
 
 /** Publishes commands to a device. It only has a `read` method if `state_topic` is set. */
-export class MqttActuator implements ActuatorDriver {
+export class MqttActuator implements MqttPlugDriver {
   readonly hasTimer: boolean;
   readonly read?: () => Promise<ActuatorStatus | undefined>;
   private readonly broker: DeviceBroker;
@@ -52,6 +48,11 @@ export class MqttActuator implements ActuatorDriver {
       const state = this.reported;
       return state === undefined || state === "other" ? undefined : { state };
     };
+  }
+
+  get offMessage(): MqttPlugDriver["offMessage"] {
+    const { topic, off_text, safe } = this.config;
+    return { topic, text: withSeconds(off_text, { state: "off", safe, forMs: 0 }) };
   }
 
   get hasOtherState(): boolean {

@@ -1,8 +1,8 @@
 // The driver for Shelly plugs and relays. It uses the published APIs of the first generation (Gen1)
 // and of all later generations (Gen2).
 //
-// Each command includes the fail-safe timer, so we never change the plug's settings. The plug
-// forgets that timer when it restarts, so we warn if its power-on state isn't the safe state.
+// Each command includes the fail-safe timer. The plug forgets that timer when it restarts, so we
+// make the safe state its power-on state. That is the only one of its settings that we change.
 
 import * as v from "valibot";
 import { diagnose } from "#base/problems/diagnoses";
@@ -99,7 +99,7 @@ export class ShellyActuator implements ActuatorDriver {
     const nowMs = this.deps.clock.monotonicMs();
     if (nowMs >= this.powerOnSetting.validUntilMs) {
       this.powerOnSetting = {
-        state: await this.readPowerOnState(gen),
+        state: await this.correctPowerOnState(gen),
         validUntilMs: nowMs + SETTINGS_INTERVAL_MS,
       };
     }
@@ -183,6 +183,20 @@ export class ShellyActuator implements ActuatorDriver {
       powerW: relay.apower,
       energyKwh: relay.aenergy?.total && relay.aenergy.total / 1_000,
     };
+  }
+
+  /** Makes the safe state the power-on state, and returns the setting that the plug then has. */
+  private async correctPowerOnState(gen: number | undefined): Promise<string> {
+    const { channel: id, safe } = this.config;
+    const state = await this.readPowerOnState(gen);
+    if (state === safe) return state;
+
+    const request = gen
+      ? this.shelly.call("Switch.SetConfig", { id, config: { initial_state: safe } }, v.unknown())
+      : this.shelly.get(`/settings/relay/${id}?default_state=${safe}`, v.unknown());
+    // A plug that refuses the setting can still be switched, so a refusal only causes a warning.
+    await request.catch(() => undefined);
+    return this.readPowerOnState(gen);
   }
 
   /**

@@ -22,6 +22,8 @@ import { pathOfSetpoint, pathOfTemplate } from "./template.ts";
 /** Valves use "setpoint". Air conditioners use the cooling and heating setpoints. */
 type SetpointRole = "setpoint" | "cooling-setpoint" | "heating-setpoint";
 type UnusedRole = "unknown" | "diagnostic";
+/** A plug's timer, and its option for the state in which it starts after a power cut. */
+type PlugRole = "countdown" | "power-on";
 type ClimateRole = SetpointRole | "commanded" | "mode" | "preset" | "action" | "own-temperature";
 
 /** One value of a device. A climate entity has several. */
@@ -30,7 +32,13 @@ export interface Channel extends SetpointScale {
    * The meaning of the value. An unsupported entity has the role "unknown", and `entity` then
    * contains a short description of it. A "diagnostic" one is only kept for its `label`.
    */
-  readonly role: EntityMeaning["kind"] | ClimateRole | "online" | "last-seen" | UnusedRole;
+  readonly role:
+    | EntityMeaning["kind"]
+    | ClimateRole
+    | PlugRole
+    | "online"
+    | "last-seen"
+    | UnusedRole;
   /** The id of the entity within its device. */
   readonly entity: string;
   /** Set for each readable "sensor", because it may name one of the office's measurements. */
@@ -74,6 +82,20 @@ const AVAILABILITY_TOPICS_MAX = 4;
 const SAMPLE_LENGTH_MAX = 80;
 /** The modes that Home Assistant assumes if a climate entity lists none. */
 const DEFAULT_MODES = ["auto", "off", "cool", "heat", "dry", "fan_only"];
+/** Zigbee2MQTT's names for a plug's power-on state. Each of several relays may have its own. */
+const POWER_ON_OPTIONS = [
+  "power_on_behavior",
+  "power_outage_memory",
+  "relay_status",
+  ...["l1", "l2", "l3", "l4"].map((relay) => `power_on_behavior_${relay}`),
+];
+/** The options that we need, as topic filters without the discovery prefix. */
+export const OPTION_TOPICS = [
+  "number/+/countdown/config",
+  ...POWER_ON_OPTIONS.map((name) => `select/+/${name}/config`),
+];
+/** Tuya's timer goes up to this many seconds. Other timers have other units, or other effects. */
+const TUYA_COUNTDOWN_MAX = 43_200;
 const shortText = v.pipe(
   // Try numbers first. They are the most common, and each mismatch creates an error object.
   v.union([v.number(), v.string(), v.boolean()]),
@@ -223,9 +245,17 @@ function parseChannels(config: EntityConfig): readonly Channel[] {
   }
 
   if (location && entity === "last_seen") return [{ ...location, role: "last-seen", entity }];
-  if (isDiagnostic) return labelled ? [{ ...labelled, role: "diagnostic" }] : [];
 
   const command = config.topic("command_topic", "cmd_t");
+  const powerOn = parsePowerOnTexts(config, [off, on]);
+  if (location && command && powerOn) {
+    return [{ ...location, role: "power-on", entity, states: powerOn, command, commands: powerOn }];
+  }
+  if (entity === "countdown" && config.number("max") === TUYA_COUNTDOWN_MAX) {
+    return [{ role: "countdown", entity }];
+  }
+  if (isDiagnostic) return labelled ? [{ ...labelled, role: "diagnostic" }] : [];
+
   // Zigbee2MQTT also announces a device's options as switches. Their topics end in `/set/OPTION`.
   const isRelay = component === "switch" && command && !/\/set\/\w+$/.test(command);
   if (location && isRelay && !config.field("command_template", "cmd_tpl")) {
@@ -253,6 +283,19 @@ function parseChannels(config: EntityConfig): readonly Channel[] {
   return [kind ? { ...unknown, unreadable: { kind, entity } } : unknown];
 }
 
+/** Returns the texts that make a plug start off or on, if the entity is its power-on option. */
+function parsePowerOnTexts(
+  config: EntityConfig,
+  switchTexts: Channel["commands"],
+): Channel["commands"] {
+  // Aqara's plugs can only stay off, or return to their last state, which is the closest to "on".
+  if (config.id === "switch_power_outage_memory") return switchTexts;
+  if (!POWER_ON_OPTIONS.includes(config.id)) return undefined;
+
+  const options = modesIn(config.field("options", "ops"));
+  return options.includes("off") && options.includes("on") ? ["off", "on"] : undefined;
+}
+
 /** Returns a valve's channels, or undefined if it has no usable setpoint. */
 function parseValve(config: EntityConfig, mode: Channel): readonly Channel[] | undefined {
   const setpoint = parseSetpoint(config, mode.entity, "");
@@ -265,7 +308,7 @@ function parseValve(config: EntityConfig, mode: Channel): readonly Channel[] | u
     setpoint,
     commandsTo(setpoint),
     ...(hasMode ? [mode] : []),
-    ...parseReadOnly(config, setpoint),
+    ...parseOtherParts(config, setpoint),
   ];
 }
 
@@ -287,7 +330,7 @@ function parseAirConditioner(
     { ...cooling, role: "cooling-setpoint" },
     { ...heating, role: "heating-setpoint" },
     ...[...new Set([mode, cooling, heating])].map(commandsTo),
-    ...parseReadOnly(config, cooling),
+    ...parseOtherParts(config, cooling),
   ];
 }
 
@@ -302,10 +345,12 @@ function parseMode(config: EntityConfig, entity: string): Channel {
     role: "mode",
     entity,
     command: config.field("mode_command_template", "mode_cmd_tpl") ? undefined : command,
-    modes: listOf(config.field("modes") ?? unlisted, MODES_MAX).flatMap(
-      (text) => textOf(text) ?? [],
-    ),
+    modes: modesIn(config.field("modes") ?? unlisted),
   };
+}
+
+function modesIn(list: unknown): readonly string[] {
+  return listOf(list, MODES_MAX).flatMap((text) => textOf(text) ?? []);
 }
 
 /**
@@ -351,8 +396,8 @@ function commandsTo({ entity, command, topic, convert = Number }: Channel): Chan
   return { role: "commanded", entity, topic: commandTopic, path: [], convert };
 }
 
-/** Returns a climate entity's read-only channels. Its temperature has the setpoint's unit. */
-function parseReadOnly(
+/** Returns a climate entity's preset, action and temperature, which has the setpoint's unit. */
+function parseOtherParts(
   config: EntityConfig,
   { entity, convert = Number }: Channel,
 ): readonly Channel[] {
@@ -366,8 +411,12 @@ function parseReadOnly(
   );
   const presetTopic = config.stateTopic("preset_mode_state_topic", "pr_mode_stat_t");
   const preset = config.location(presetTopic, "preset_mode_value_template", "pr_mode_val_tpl");
+  const presetCommand = config.field("preset_mode_command_template", "pr_mode_cmd_tpl")
+    ? undefined
+    : config.topic("preset_mode_command_topic", "pr_mode_cmd_t");
+  const presets = modesIn(config.field("preset_modes", "pr_modes"));
   return [
-    { ...preset, role: "preset", entity },
+    { ...preset, role: "preset", entity, command: presetCommand, modes: presets },
     { ...action, role: "action", entity },
     { ...temperature, role: "own-temperature", entity, convert },
   ];

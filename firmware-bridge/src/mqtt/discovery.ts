@@ -16,7 +16,12 @@ import type { Fault } from "#base/problems/fault";
 import { faultOfError } from "#base/problems/fault-error";
 import { SECOND_MS } from "#base/time/time";
 import type { ActuatorDeps } from "../actuators/driver.ts";
-import { type Channel, DISCOVERY_TEXT_MAX, parseDiscovery } from "./discovery-message.ts";
+import {
+  type Channel,
+  DISCOVERY_TEXT_MAX,
+  OPTION_TOPICS,
+  parseDiscovery,
+} from "./discovery-message.ts";
 import { MqttDevice, matchesTopic } from "./mqtt-device.ts";
 import { readBridgeConfig } from "./zigbee-retain.ts";
 
@@ -44,8 +49,8 @@ interface Routes {
 }
 
 /**
- * The types of entity that we subscribe to. Options, such as numbers and selects, are left out,
- * which saves about half of all messages.
+ * The types of entity that we subscribe to. Options, such as numbers and selects, are left out
+ * except for `OPTION_TOPICS`, which saves about half of all messages.
  */
 const COMPONENTS = "device sensor binary_sensor switch climate light cover fan lock".split(" ");
 /** Matches the ids of Watercooler's own devices and of the Zigbee2MQTT bridge. */
@@ -163,6 +168,7 @@ export class MqttDiscovery {
     const followers = groupBy(this.followers, ({ id }) => id);
     const starts = COMPONENTS.map((component) => `${this.prefix}${component}/+`);
     const topics = new Set(starts.flatMap((start) => [`${start}/config`, `${start}/+/config`]));
+    for (const topic of OPTION_TOPICS) topics.add(`${this.prefix}${topic}`);
 
     const byTopic = new Map<string, Set<MqttDevice>>();
     for (const [id, device] of this.devices) {

@@ -148,6 +148,13 @@ export class MqttDevice {
     return this.withRole(role).find((meter) => hasOneRelay || meter.entity === name);
   }
 
+  /** Returns a relay's option for its power-on state, unless it shares that with other relays. */
+  powerOnOptionOf({ entity }: Channel): Channel | undefined {
+    const hasOneRelay = this.withRole("relay").length === 1;
+    const name = entity.replace(/^switch/, "power_on_behavior");
+    return this.withRole("power-on").find((option) => hasOneRelay || option.entity === name);
+  }
+
   /** Returns the first known value for a role, so `battery` is preferred to `battery_low`. */
   firstValue(role: Channel["role"]): number | undefined {
     const values = this.withRole(role).map((channel) => this.valueOf(channel));

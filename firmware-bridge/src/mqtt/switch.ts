@@ -1,11 +1,14 @@
 // The driver for the `mqtt_switch` platform, which switches one relay of a discovered device, such
 // as a Zigbee plug.
 
-import type { Switched } from "#base/readings/actuator";
-import { MINUTE_MS, type Millis } from "#base/time/time";
-import type { ActuatorDriver, ActuatorStatus } from "../actuators/driver.ts";
+import type { ActuatorKind, Switched } from "#base/readings/actuator";
+import { mustStopAlone } from "#base/readings/fail-safe";
+import { HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
+import type { ActuatorStatus } from "../actuators/driver.ts";
+import { Countdown, TIMED_ON } from "./countdown.ts";
 import type { DiscoveryDeps } from "./discovery.ts";
 import type { Channel } from "./discovery-message.ts";
+import type { MqttPlugDriver } from "./last-will.ts";
 import { DiscoveredLink } from "./link.ts";
 import type { ChannelReport } from "./mqtt-device.ts";
 
@@ -15,9 +18,18 @@ const REPORT_MS_MAX = 5 * MINUTE_MS;
 const METER_LAG_MS = 2 * MINUTE_MS;
 /** Power below this level doesn't count as a load. */
 const LOAD_WATTS_MIN = 20;
+/** Some plugs never confirm their power-on state, so it is only sent this often. */
+const POWER_ON_REPEAT_MS = HOUR_MS;
 
-export class MqttSwitch implements ActuatorDriver {
-  /** We don't use the device's timer, because many Zigbee plugs ignore or misread `on_time`. */
+interface MqttSwitchConfig {
+  readonly discovery_id: string;
+  readonly entity: string;
+  readonly kind: ActuatorKind;
+  readonly safe: Switched;
+}
+
+export class MqttSwitch implements MqttPlugDriver {
+  /** A heater gets a timer if its plug has one, but nothing may rely on it (see `countdown.ts`). */
   readonly hasTimer = false;
   /** Whether the last `read` found the relay in a state that is neither on nor off. */
   hasOtherState = false;
@@ -29,16 +41,77 @@ export class MqttSwitch implements ActuatorDriver {
   private outdatedReport: ChannelReport | undefined;
   /** Tracks the power of a Zigbee plug for as long as it is reported to be off. */
   private whileOff: { readonly sinceMs: Millis; watts: number; isDrawing: boolean } | undefined;
+  private readonly countdown = new Countdown();
+  private powerOnSentMs: Millis = Number.NEGATIVE_INFINITY;
 
   constructor(
-    private readonly config: { readonly discovery_id: string; readonly entity: string },
+    private readonly config: MqttSwitchConfig,
     private readonly deps: DiscoveryDeps,
   ) {
     this.link = new DiscoveredLink(deps, config.discovery_id);
   }
 
+  get offMessage(): MqttPlugDriver["offMessage"] {
+    const relays = this.link.device?.withRole("relay");
+    const { command, commands } = relays?.find(({ entity }) => entity === this.config.entity) ?? {};
+    return command && commands ? { topic: command, text: commands[0] } : undefined;
+  }
+
   async read(): Promise<ActuatorStatus | undefined> {
     const relay = await this.link.channel("relay", this.config.entity);
+    const status = await this.readRelay(relay);
+    if (status !== undefined) await this.correctPowerOnState(relay);
+    if (!this.usesCountdown()) return status;
+
+    const nowMs = this.deps.clock.monotonicMs();
+    const isByTimer = status?.state === "off" && this.countdown.mayHaveEnded(nowMs);
+    const command = this.countdown.noteReport(status?.state, nowMs);
+    if (command !== undefined) {
+      await this.send(relay, command);
+      this.countdown.noteCommand(command, nowMs);
+    }
+    return isByTimer ? { ...status, cause: "timer" } : status;
+  }
+
+  async switch(state: Switched): Promise<void> {
+    const relay = await this.link.channel("relay", this.config.entity);
+    const value = state === "on" ? 1 : 0;
+    const { device } = this.link;
+    if (device?.valueOf(relay) !== value) this.outdatedReport = device?.reports.get(relay);
+    if (this.usesCountdown()) this.countdown.noteSwitch(state, this.deps.clock.monotonicMs());
+    await this.send(relay, state);
+  }
+
+  async close(): Promise<void> {
+    this.link.close();
+  }
+
+  private send(relay: Channel, state: Switched): Promise<void> {
+    const [off = "", on = ""] = relay.commands ?? [];
+    if (state === "off") return this.link.command(relay, off);
+    return this.link.command(relay, this.usesCountdown() ? TIMED_ON : on);
+  }
+
+  private usesCountdown(): boolean {
+    const { device } = this.link;
+    if (!mustStopAlone(this.config) || !device?.isZigbee) return false;
+    return device.withRole("relay").length === 1 && device.withRole("countdown").length > 0;
+  }
+
+  /** Makes the safe state the state in which a Zigbee plug starts after a power cut. */
+  private async correctPowerOnState(relay: Channel): Promise<void> {
+    const { device } = this.link;
+    const option = device?.isZigbee ? device.powerOnOptionOf(relay) : undefined;
+    const wanted = this.config.safe === "on" ? 1 : 0;
+    const nowMs = this.deps.clock.monotonicMs();
+    const isDue = nowMs - this.powerOnSentMs >= POWER_ON_REPEAT_MS;
+    if (option === undefined || device?.valueOf(option) === wanted || !isDue) return;
+
+    await this.link.command(option, option.commands?.[wanted] ?? "");
+    this.powerOnSentMs = nowMs;
+  }
+
+  private async readRelay(relay: Channel): Promise<ActuatorStatus | undefined> {
     const report = await this.link.report(relay, REPORT_MS_MAX);
     const { device } = this.link;
 
@@ -56,18 +129,6 @@ export class MqttSwitch implements ActuatorDriver {
     const needsPowerEstimate = value === 0 && device?.isZigbee && watts !== undefined;
     const powerW = needsPowerEstimate ? await this.estimatePowerWhileOff(relay, watts) : watts;
     return { state: value === 1 ? "on" : "off", powerW, energyKwh };
-  }
-
-  async switch(state: Switched): Promise<void> {
-    const relay = await this.link.channel("relay", this.config.entity);
-    const value = state === "on" ? 1 : 0;
-    const { device } = this.link;
-    if (device?.valueOf(relay) !== value) this.outdatedReport = device?.reports.get(relay);
-    await this.link.command(relay, relay.commands?.[value] ?? "");
-  }
-
-  async close(): Promise<void> {
-    this.link.close();
   }
 
   /**

@@ -1,6 +1,6 @@
 // The driver for the `mqtt_valve` platform, which controls a discovered radiator valve. A valve
 // only follows its setpoint, or "regulates", in certain modes and presets, and these differ between
-// models. If we can't be sure that it regulates, the status includes a warning.
+// models. We select the right ones if we know them. Otherwise, the status includes a warning.
 
 import { type Fault, fault } from "#base/problems/fault";
 import type { ValveDriver, ValveStatus } from "../actuators/driver.ts";
@@ -8,6 +8,7 @@ import { allowedSetpoint, nearestSetpoint, reportedSetpoint } from "../actuators
 import { ClimateParts, SCHEDULES } from "./climate-parts.ts";
 import type { DiscoveryDeps } from "./discovery.ts";
 import { DiscoveredLink } from "./link.ts";
+import { regulatingModeOf } from "./valve-models.ts";
 
 /**
  * A valve regulates in one of these modes, but its discovery message doesn't say which. Depending
@@ -18,6 +19,8 @@ const MODES = ["heat", "auto"];
 const OPEN_PRESET = "on";
 /** This preset opens the valve too, but ends by itself. */
 const BOOST_PRESET = "boost";
+/** The names of the preset in which a valve holds a set temperature. */
+const MANUAL_PRESETS = ["manual", "hold"];
 
 interface MqttValveConfig {
   readonly discovery_id: string;
@@ -76,6 +79,11 @@ export class MqttValve implements ValveDriver {
     const mode = this.parts.channel("mode");
     const required = this.regulatingMode();
     if (mode && required && this.modeText() !== required) await this.link.command(mode, required);
+
+    const preset = this.parts.channel("preset");
+    const manual = this.neededPreset();
+    if (preset && manual) await this.link.command(preset, manual);
+
     await this.link.command(channel, String(allowedSetpoint(channel, degC)));
   }
 
@@ -86,7 +94,21 @@ export class MqttValve implements ValveDriver {
   /** Returns the mode in which the valve regulates, or undefined if that needs `regulates_in`. */
   private regulatingMode(): string | undefined {
     const offered = MODES.filter((mode) => this.parts.channel("mode")?.modes?.includes(mode));
-    return offered.length === 1 ? offered[0] : this.config.regulates_in;
+    if (offered.length === 1) return offered[0];
+
+    const { device } = this.link;
+    const hasKnownModel = device?.isZigbee && offered.length > 0;
+    return (
+      this.config.regulates_in ?? (hasKnownModel ? regulatingModeOf(device.about.model) : undefined)
+    );
+  }
+
+  /** Returns the preset to select, if the current one keeps the valve from holding a setpoint. */
+  private neededPreset(): string | undefined {
+    const { command, modes = [] } = this.parts.channel("preset") ?? {};
+    const isWrong = [...SCHEDULES, OPEN_PRESET].includes(this.parts.text("preset") ?? "");
+    if (!isWrong || command === undefined) return undefined;
+    return MANUAL_PRESETS.find((preset) => modes.includes(preset));
   }
 
   /** Returns the current mode. A valve that only has one mode doesn't have to report it. */
@@ -103,8 +125,9 @@ export class MqttValve implements ValveDriver {
     const channel = this.parts.channel("mode");
     const text = this.modeText();
     const required = this.regulatingMode();
-    if (channel === undefined) return "regulating";
     if (text === "off") return "off";
+    if (this.neededPreset() !== undefined) return "wrong";
+    if (channel === undefined) return "regulating";
 
     // If the mode can't be read, `regulates_in` counts as the user's confirmation that it is right.
     const isUnreadable = channel.topic === undefined && text === undefined;

@@ -19,7 +19,7 @@ import { useRead } from "../connection/use-read.ts";
 import { dependentsPath } from "../forms/dependents.tsx";
 import { FormContext } from "../forms/form-context.ts";
 import type { FormSchema } from "../forms/form-schema.ts";
-import { Form } from "../forms/forms.tsx";
+import { type Fields, Form } from "../forms/forms.tsx";
 import { Field } from "../forms/settings-form.tsx";
 import { type SettingsTexts, settingsTexts } from "../forms/settings-texts.ts";
 import { useConfirmMove } from "../forms/use-confirm-move.tsx";
@@ -27,8 +27,8 @@ import { useSaveEdit } from "../forms/use-save-edit.tsx";
 import { roomName } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { BrokerNote, needsBroker } from "./broker-note.tsx";
+import { CutOffStatement, statementIn, useBrokerPlace } from "./cut-off-statement.tsx";
 import { findHardwareEdits, forOtherHardware } from "./hardware-change.ts";
-import { HeatingWarning } from "./heating-warning.tsx";
 import { PinChoice } from "./pin-choice.tsx";
 import { useFinishAdding } from "./replacement.ts";
 import { roomOfName } from "./room-choice.tsx";
@@ -80,6 +80,7 @@ export function DeviceForm({ office, id, settings, room }: Props) {
   const { confirmMove, moveDialog } = useConfirmMove();
   const { askHardware, hardwareDialog } = useAskHardware();
   const finishAdding = useFinishAdding();
+  const broker = useBrokerPlace(office);
 
   // The stored settings that the edits are based on. They stop following the Pi's changes at the
   // first edit, so that saving can detect a conflict with someone else's change.
@@ -127,6 +128,9 @@ export function DeviceForm({ office, id, settings, room }: Props) {
   else if (pi === undefined) required.push("place");
 
   const hasFixedKinds = platform.role === "sensor" && !NAMED_PLATFORMS.includes(platform.name);
+  // A heater that already relies on its own cut-off needs no new statement.
+  const hadCutOff = id !== undefined && mayKeepHeating(platform.fail_safe, baseSettings, broker);
+  const needsStatement = !hadCutOff && mayKeepHeating(platform.fail_safe, values, broker);
   const pathOf = (name: string) => `${platform.name}.${name}`;
 
   // Returns the label and help text for a path such as "relay.pin".
@@ -134,7 +138,7 @@ export function DeviceForm({ office, id, settings, room }: Props) {
     const name = path.slice(path.indexOf(".") + 1);
     // The help for the safe state says whether the device reaches that state without a Pi.
     if (name === "safe" && platform.fail_safe !== undefined) {
-      const help = failsSafely(platform.fail_safe, values) ? "reached" : "notReached";
+      const help = failsSafely(platform.fail_safe, values, broker) ? "reached" : "notReached";
       return { title: tAddDevice("fields.safe.title"), help: tAddDevice(`safeState.${help}`) };
     }
 
@@ -211,20 +215,20 @@ export function DeviceForm({ office, id, settings, room }: Props) {
     return result;
   };
 
-  const replace = async (oldId: string) => {
+  const replace = async (oldId: string, statement: Values) => {
     const result = await addSuccessor(
       oldId,
-      forOtherHardware(settings, { ...settings, ...edits }),
+      { ...forOtherHardware(settings, { ...settings, ...edits }), ...statement },
       edits,
     );
     if (result.ok || result.status !== CONFLICT) return result;
 
     // Two devices can't share a port, as they would if the user chose another probe of a board. The
     // existing device then starts afresh instead. A conflict with a third device is refused again.
-    return update(forOtherHardware(baseSettings, values));
+    return update({ ...forOtherHardware(baseSettings, values), ...statement });
   };
 
-  const save = async (oldId: string): Promise<WriteResult> => {
+  const save = async (oldId: string, statement: Values): Promise<WriteResult> => {
     const hardware = await askHardware({
       role: platform.role,
       labels: findHardwareEdits(platform, baseSettings, values).map(
@@ -242,18 +246,19 @@ export function DeviceForm({ office, id, settings, room }: Props) {
     const preview = isMoved || hasNewUse ? dependentsPath(`/v1/devices/${oldId}`, plan) : undefined;
     const verb = hasNewUse ? "change" : "move";
     return confirmMove<unknown>({ name: String(values.name), preview, verb }, () =>
-      hardware === "same" ? update(values) : replace(oldId),
+      hardware === "same" ? update({ ...values, ...statement }) : replace(oldId, statement),
     );
   };
 
-  const add = async () => {
-    const result = await addDevice(values, office);
+  const add = async (statement: Values) => {
+    const result = await addDevice({ ...values, ...statement }, office);
     if (result.ok) finishAdding(result.document.id);
     return result;
   };
 
-  const submit = async () => {
-    const result = await (id === undefined ? add() : save(id));
+  const submit = async (submitted: Fields) => {
+    const statement = hadCutOff ? { has_cut_off: true } : statementIn(submitted);
+    const result = await (id === undefined ? add(statement) : save(id, statement));
     if (result.ok) return result;
 
     // Show the Pi's error next to the invalid field, and reveal and focus that field.
@@ -300,7 +305,7 @@ export function DeviceForm({ office, id, settings, room }: Props) {
           </details>
         </div>
         {hasFixedKinds && measurements.length > 0 && <p class="note">{tAddDevice("fixedKinds")}</p>}
-        {mayKeepHeating(platform.fail_safe, values) && <HeatingWarning />}
+        {needsStatement && <CutOffStatement />}
       </Form>
       {conflictDialog}
       {hardwareDialog}

@@ -26,7 +26,6 @@ import { channelTitle, DeviceActions } from "./device-settings.tsx";
 import { Exclusions } from "./exclusions.tsx";
 import { ForgottenKinds } from "./forgotten-kinds.tsx";
 import { FormerDevice } from "./former-device.tsx";
-import { HeatingWarning } from "./heating-warning.tsx";
 import { RefusedValues } from "./refused-values.tsx";
 import { SubjectPage } from "./subject-page.tsx";
 import { useDevices } from "./use-devices.ts";
@@ -106,8 +105,7 @@ export function DevicePage({ office, id }: { office: LiveOffice; id: string }) {
       {failure}
       <ProblemNotes problems={[...ruleAlerts, ...brokenReferences]} />
       {!(room && actuator) && <ProblemNotes problems={problems} />}
-      {device.may_keep_heating && <HeatingWarning />}
-      {device.warning && !device.may_keep_heating && <p class="note poor">{device.warning}</p>}
+      {device.warning && <p class="note poor">{device.warning}</p>}
       <SubjectPage facts={facts}>
         {isUnconfirmed && isAdministrator && <ConfirmThermometer device={device} />}
         {needsBroker(device.platform) && (

@@ -36,8 +36,8 @@ import { helpHref } from "../parts/help-pages.ts";
 import { ProblemNotes } from "../problems/notes.tsx";
 import { useProblems } from "../problems/reader-problems.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
+import { CutOffStatement, statementIn, useBrokerPlace } from "./cut-off-statement.tsx";
 import { piName, valuesText } from "./device-list.tsx";
-import { HeatingWarning } from "./heating-warning.tsx";
 import { useFinishAdding } from "./replacement.ts";
 import { RoomChoice, roomOfName } from "./room-choice.tsx";
 import { type AllSettings, REFRESH_MS, SETTINGS_PATH } from "./use-devices.ts";
@@ -220,7 +220,7 @@ function AddDiscoveredForm({ office, room: chosen, found, settings }: AddFormPro
     const isTechnical = settings.platform === "bluetooth" || TECHNICAL_NAME.test(settings.name);
     const name =
       noun && isTechnical ? findUnusedName(noun, roomKey(room), existing.document) : settings.name;
-    const device = { ...settings, ...answers, name, room };
+    const device = { ...settings, ...answers, ...statementIn(answers), name, room };
 
     // A 1-Wire thermometer keeps its ID when it moves to another Pi, so update the existing device.
     const moved = settings.platform === "w1" && existing.document[found.id];
@@ -242,7 +242,7 @@ function AddDiscoveredForm({ office, room: chosen, found, settings }: AddFormPro
     <>
       <Form button={t("useDevice")} submit={addDevice}>
         {found.role === "actuator" && (settings.kind ?? "switch") === "switch" && (
-          <KindChoice settings={settings} />
+          <KindChoice office={office} settings={settings} />
         )}
         {(measures("contact") || "mounted_on" in settings) && (
           <Choice
@@ -282,13 +282,14 @@ function mayNeedRetain({ values }: DiscoveredDeviceDocument, settings: DeviceSet
 }
 
 /**
- * Asks what a plug switches. For a heater, it warns if nothing would switch the plug off when all
- * Pis fail.
+ * Asks what a plug switches. For a heater that nothing would switch off if all Pis failed, it also
+ * asks whether the appliance has its own cut-off.
  */
-function KindChoice({ settings }: Pick<AddFormProps, "settings">) {
+function KindChoice({ office, settings }: Pick<AddFormProps, "office" | "settings">) {
   const tCommon = useTexts("common");
   const t = useTexts("devices");
   const [chosen, setChosen] = useState("");
+  const broker = useBrokerPlace(office);
   const read = useRead<PlatformDocument[]>("/v1/platforms", { everyMs: MINUTE_MS });
   const platforms = read.data ?? [];
 
@@ -306,7 +307,7 @@ function KindChoice({ settings }: Pick<AddFormProps, "settings">) {
         required
       />
       <ReadStatus read={read} what="platforms" />
-      {mayKeepHeating(failSafe, { ...settings, kind: chosen }) && <HeatingWarning />}
+      {mayKeepHeating(failSafe, { ...settings, kind: chosen }, broker) && <CutOffStatement />}
     </>
   );
 }

@@ -1,8 +1,8 @@
 // Provides the MQTT connection that a Pi's device drivers share, and the sender for notifications
 // to an MQTT topic. The Home Assistant bridge has a connection of its own.
 
-import type { MqttClient } from "mqtt";
-import type { OpenDeviceBroker, Subscription } from "#base/device-broker";
+import type { IClientOptions, MqttClient } from "mqtt";
+import type { LastWill, OpenDeviceBroker, Subscription, WillConnection } from "#base/device-broker";
 import { reasonOf } from "#base/http-request";
 import { diagnose } from "#base/problems/diagnoses";
 import { DiagnosisError } from "#base/problems/diagnosis";
@@ -93,6 +93,7 @@ export class BrokerConnection {
         const client = await this.subscribe(handle);
         await awaitAnswer(client, client.publishAsync(topic, text, { qos: 1 }));
       },
+      leaveWill: (will) => this.leaveWill(will),
       close: () => {
         this.handles.delete(handle);
         if (this.handles.size === 0) this.drop();
@@ -100,6 +101,30 @@ export class BrokerConnection {
       },
     };
   };
+
+  private async leaveWill({ clientId, topic, text, delayMs }: LastWill): Promise<WillConnection> {
+    const account = this.account();
+    if (account.url === "") throw new FaultError(settingFault("device-needs-broker"));
+
+    // The broker only waits while the session lasts, and a clean start would end the session.
+    const delayS = Math.round(delayMs / SECOND_MS);
+    const client = await connectTo(account, {
+      clientId,
+      clean: false,
+      properties: { sessionExpiryInterval: delayS },
+      will: { topic, payload: text, qos: 1, properties: { willDelayInterval: delayS } },
+    });
+    return {
+      isOpen: () => client.connected && JSON.stringify(this.account()) === JSON.stringify(account),
+      isDelayed: client.options.protocolVersion === 5,
+      close: async (how) => {
+        if (how === "withdraw" && client.connected) {
+          await awaitAnswer(client, client.endAsync()).catch(ignore);
+        }
+        client.stream.destroy();
+      },
+    };
+  }
 
   /** Connects if necessary, and brings the handle's subscriptions up to date. */
   private async subscribe(handle: Handle): Promise<MqttClient> {
@@ -167,12 +192,14 @@ export class BrokerConnection {
  * Connects with MQTT 5, which lets us ask the broker not to send oversized messages. Falls back to
  * MQTT 3.1.1, which is protocol version 4, if the broker only supports that.
  */
-async function connectTo(account: Account, protocolVersion: 4 | 5 = 5): Promise<MqttClient> {
+async function connectTo(account: Account, options: IClientOptions = {}): Promise<MqttClient> {
+  const { protocolVersion = 5 } = options;
   const { connect } = await import("./connect.ts");
   const client = connect(account.url, {
     ...loginOptions(account),
+    ...options,
     protocolVersion,
-    properties: { maximumPacketSize: MESSAGE_BYTES_MAX },
+    properties: { ...options.properties, maximumPacketSize: MESSAGE_BYTES_MAX },
     keepalive: KEEP_ALIVE_S,
     reconnectPeriod: 0,
     resubscribe: false,
@@ -183,7 +210,7 @@ async function connectTo(account: Account, protocolVersion: 4 | 5 = 5): Promise<
     () => client,
     (error: Error) => {
       if (protocolVersion === 5 && /protocol version/i.test(error.message)) {
-        return connectTo(account, 4);
+        return connectTo(account, { ...options, protocolVersion: 4 });
       }
       throw error;
     },

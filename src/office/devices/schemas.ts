@@ -84,12 +84,9 @@ export const deviceSchema = v.object({
   has_password: v.boolean(),
   may_keep_heating: optionalField(
     v.literal(true),
-    "Set for a heater that can't switch itself off, and would stay on if all Pis failed.",
+    "Set for a heater that relies on its own thermostat or cut-off if all Pis fail.",
   ),
-  warning: optionalField(
-    v.string(),
-    "A risk in the device's setup, such as a poor choice of pin or a heater that can stay on.",
-  ),
+  warning: optionalField(v.string(), "A risk in the device's setup, such as a poor choice of pin."),
 });
 export type DeviceDocument = v.InferOutput<typeof deviceSchema>;
 
@@ -129,6 +126,11 @@ const password = optionalField(
   v.nullable(v.string("The password must be a string.")),
   "The device's password or key. Send null to delete it, or omit the field to keep it.",
 );
+const hasCutOff = optionalField(
+  v.boolean(),
+  "States that the appliance has its own thermostat or cut-off. It is required to set up a heater " +
+    "that would stay on if all Pis failed, and isn't stored.",
+);
 const deviceFields = {
   platform: described(
     v.string(),
@@ -144,6 +146,7 @@ const deviceFields = {
     "The key or name of a room. If the room doesn't exist, it is created.",
   ),
   password,
+  has_cut_off: hasCutOff,
 };
 const EXAMPLE_DEVICE = { platform: "push", name: "Desk", room: "meeting-room" };
 
@@ -166,10 +169,13 @@ export const devicePatchBody = v.pipe(
     node: v.exactOptional(v.string()),
     room: v.exactOptional(v.nullable(roomOfRequest)),
     password,
+    has_cut_off: hasCutOff,
   }),
   v.description("The settings to change. Set a value to null to remove that setting."),
   v.examples([{ offsets: { temperature: -0.5 } }]),
 );
+
+const lastWill = v.exactOptional(v.literal(true));
 
 export const platformSchema = v.object({
   name: v.string(),
@@ -177,12 +183,18 @@ export const platformSchema = v.object({
   is_wired: optionalField(v.boolean(), "Whether only the device's own Pi can use the device."),
   fail_safe: optionalField(
     v.union([
-      v.object({ type: v.picklist(PLAIN_FAIL_SAFES) }),
-      v.object({ type: v.literal("command-timer"), on: v.string(), off: v.string() }),
+      v.object({ type: v.picklist(PLAIN_FAIL_SAFES), last_will: lastWill }),
+      v.object({
+        type: v.literal("command-timer"),
+        on: v.string(),
+        off: v.string(),
+        last_will: lastWill,
+      }),
     ]),
     "What an actuator relies on when all Pis fail. With `wiring` or `timer`, it goes to its safe " +
       "state. An `off-timer` can only switch it off. A `command-timer` needs `{seconds}` in the " +
       "command that leaves the safe state, whose setting is named by `on` or `off`. With " +
+      "`last_will`, the MQTT broker switches off a heater that has no timer. With " +
       "`thermostat`, it keeps regulating, and with `none`, it stays as it is.",
   ),
   settings: described(

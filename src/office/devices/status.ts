@@ -8,20 +8,18 @@
 
 import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
-import { textsIn } from "#base/language/translate";
 import { diagnosisOfFault, type Fault, fault, isOfType } from "#base/problems/fault";
 import { type Problem, type ProblemSubject, problemOf } from "#base/problems/problem";
 import { problemSentence } from "#base/problems/sentence";
-import { mayKeepHeating } from "#base/readings/fail-safe";
 import { compareKinds, isKind, type Kind } from "#base/readings/kind";
 import { isName } from "#base/readings/reading";
-import { failSafeOf } from "#firmware-bridge/actuators/catalogue";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { ofTables } from "#mesh/tables/cached";
 import { offlineNodes } from "../nodes/contact.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { nodeName, nodeRoom } from "../nodes/node-views.ts";
 import { offlineProblemIds, problemAt } from "../nodes/problems.ts";
+import { needsCutOff } from "./cut-off.ts";
 import {
   type Device,
   deviceFault,
@@ -67,8 +65,8 @@ export function deviceDocuments(
   const byDevice = groupBy(readings, ({ sensorKey }) => deviceOfSensor(sensorKey));
   return states.map(({ device, room, server, failure, shownFault, reception }) => {
     const { id, name, role, pi, config, isAdopted } = device;
-    const mayStayOn = mayKeepHeating(failSafeOf(config.platform), device.settings);
-    const warning = mayStayOn ? textsIn("en", "devices")("mayKeepHeating") : pinWarning(device);
+    const mayStayOn = needsCutOff(device, devices.context);
+    const warning = pinWarning(device);
     const where = describeWiring(device);
     const health = failure === undefined ? judgeReadings(device, byDevice.get(id)) : "failing";
     const state = server === undefined ? "offline" : health;

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import test, { type TestContext } from "node:test";
 import { silentLog } from "#base/log";
 import { SeededRandom } from "#base/random";
-import { failsSafely, mayKeepHeating } from "#base/readings/fail-safe";
+import { failsSafely, locateBroker, mayKeepHeating } from "#base/readings/fail-safe";
 import {
   ACTUATOR_PLATFORMS,
   actuatorSettingsOf,
@@ -29,8 +29,8 @@ const IN_LAN = { address: "127.0.0.1", mac: "ec:da:3b:00:00:01" };
 const ON_BROKER = { discovery_id: zigbeeId(1), entity: "main" };
 const URLS = { on_url: "http://127.0.0.1/on", off_url: "http://127.0.0.1/off" };
 
-/** Example settings for every platform, each with whether a heater would need the warning. */
-const EXAMPLES: Record<PlatformName, readonly (readonly [object, "warns" | "quiet"])[]> = {
+/** Example settings for every platform, each with whether a heater needs a cut-off of its own. */
+const EXAMPLES: Record<PlatformName, readonly (readonly [object, "asks" | "quiet"])[]> = {
   relay: [[{ pin: 17 }, "quiet"]],
   simulated_switch: [[{}, "quiet"]],
   shelly: [
@@ -39,22 +39,22 @@ const EXAMPLES: Record<PlatformName, readonly (readonly [object, "warns" | "quie
   ],
   tasmota: [
     [IN_LAN, "quiet"],
-    [{ ...IN_LAN, safe: "on" }, "warns"],
+    [{ ...IN_LAN, safe: "on" }, "asks"],
   ],
   http: [
-    [URLS, "warns"],
+    [URLS, "asks"],
     [{ ...URLS, on_url: `${URLS.on_url}?for={seconds}` }, "quiet"],
-    [{ ...URLS, off_url: `${URLS.off_url}?for={seconds}` }, "warns"],
+    [{ ...URLS, off_url: `${URLS.off_url}?for={seconds}` }, "asks"],
     [{ ...URLS, off_url: `${URLS.off_url}?for={seconds}`, safe: "on" }, "quiet"],
   ],
   mqtt: [
-    [{ topic: "plug" }, "warns"],
+    [{ topic: "plug" }, "asks"],
     [{ topic: "plug", on_text: "ON {seconds}" }, "quiet"],
-    [{ topic: "plug", on_text: "ON {seconds}", safe: "on" }, "warns"],
+    [{ topic: "plug", on_text: "ON {seconds}", safe: "on" }, "asks"],
   ],
-  mqtt_switch: [[ON_BROKER, "warns"]],
-  esphome_switch: [[{ ...IN_LAN, entity: "plug" }, "warns"]],
-  ir: [[{ on_code: "nec:0x1", off_code: "nec:0x2" }, "warns"]],
+  mqtt_switch: [[ON_BROKER, "asks"]],
+  esphome_switch: [[{ ...IN_LAN, entity: "plug" }, "asks"]],
+  ir: [[{ on_code: "nec:0x1", off_code: "nec:0x2" }, "asks"]],
   mqtt_valve: [[ON_BROKER, "quiet"]],
   mqtt_climate: [[{ ...ON_BROKER, may_heat: true }, "quiet"]],
   esphome_climate: [[{ ...IN_LAN, entity: "unit", may_heat: true }, "quiet"]],
@@ -79,16 +79,26 @@ for (const [platform, { failSafe, isInNetwork }] of Object.entries(ACTUATOR_PLAT
 
       const isWired = failSafe.type === "wiring" && !isInNetwork;
       const hasTimer = "switch" in driver && driver.hasTimer;
-      assert.equal(failsSafely(failSafe, settings), isWired || hasTimer);
+      assert.equal(failsSafely(failSafe, settings, "may-be-on-pi"), isWired || hasTimer);
+      const hasWill = "keepWill" in driver;
+      assert.equal(failsSafely(failSafe, settings, "separate"), isWired || hasTimer || hasWill);
       assert.equal(failSafe.type === "thermostat", "set" in driver);
       assert.equal(
-        mayKeepHeating(failSafe, { ...settings, kind: "heating" }),
-        expected === "warns",
+        mayKeepHeating(failSafe, { ...settings, kind: "heating" }, "may-be-on-pi"),
+        expected === "asks",
       );
-      assert.equal(mayKeepHeating(failSafe, { ...settings, kind: "light" }), false);
+      assert.equal(mayKeepHeating(failSafe, { ...settings, kind: "light" }, "may-be-on-pi"), false);
     }
   });
 }
+
+test("a broker only counts as separate if it has an IP address that no Pi has", () => {
+  const pis = [{ addresses: ["192.0.2.20:7400"] }];
+  for (const url of ["", "mqtt://192.0.2.20:1883", "mqtt://127.0.0.1", "mqtts://hall.local"]) {
+    assert.equal(locateBroker(url, pis), "may-be-on-pi", url);
+  }
+  assert.equal(locateBroker("mqtt://192.0.2.2:1883", pis), "separate");
+});
 
 /** Makes guards behave as under systemd, until the test ends. Returns the folder of their copies. */
 function setRuntimeDirectory(context: TestContext): string {

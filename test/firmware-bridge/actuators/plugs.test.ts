@@ -104,21 +104,31 @@ for (const model of MODELS) {
     assert.equal((await driver.read()).tripped, undefined);
   });
 
-  test(`a ${model} plug causes a warning if it would stay on after a power cut`, async () => {
-    const { clock, plug, driver } = setUp(model, { restores: true });
-    await driver.switch("on", TIMER_MS);
-    const { warning } = await driver.read();
-    plug.cutPower();
-    clock.advance(HOUR_MS);
-    assert.equal(plug.isOn, model !== "tasmota");
-    assert.deepEqual(
-      warning,
-      plug.isOn ? fault("plug-unsafe-at-start", { state: "off" }) : undefined,
-    );
+  for (const [safe, other] of [
+    ["off", "on"],
+    ["on", "off"],
+  ] as const) {
+    test(`a ${model} plug whose safe state is ${safe} is ${safe} after a power cut`, async () => {
+      const { clock, plug, open } = setUp(model, { restores: true });
+      const driver = open({ safe });
+      assert.equal((await driver.read()).warning, undefined);
+      await driver.switch(other, TIMER_MS);
+      plug.cutPower();
+      clock.advance(10 * SECOND_MS);
+      assert.equal(plug.isOn, safe === "on");
 
-    plug.restores = false;
-    assert.equal((await driver.read()).warning, undefined);
-  });
+      // The setting is stored in flash memory, so it is only written if it differs.
+      const { revision } = plug;
+      clock.advance(HOUR_MS);
+      await driver.read();
+      assert.equal(plug.revision, revision);
+
+      plug.powerOn = "last";
+      clock.advance(HOUR_MS);
+      await driver.read();
+      assert.equal(plug.powerOn, safe);
+    });
+  }
 
   for (const strangerOptions of [{}, { password: "other" }]) {
     const kind = "password" in strangerOptions ? "a locked" : "an open";
@@ -243,9 +253,18 @@ test("a Shelly's timer switches it on if its safe state is on", async () => {
   await driver.switch("on", TIMER_MS);
   clock.advance(HOUR_MS);
   await driver.switch("off", TIMER_MS);
-  assert.deepEqual((await driver.read()).warning, fault("plug-unsafe-at-start", { state: "on" }));
   clock.advance(HOUR_MS);
   assert.deepEqual(plug.changes, ["on", "off", "on"]);
+});
+
+test("a Shelly that refuses its power-on state still works, and causes a warning", async () => {
+  for (const model of ["shelly1", "shelly-plus"] as const) {
+    const { plug, driver } = setUp(model, { restores: true });
+    plug.refusesSettings = true;
+    await driver.switch("on", TIMER_MS);
+    const { state, warning } = await driver.read();
+    assert.deepEqual([state, warning], ["on", fault("plug-unsafe-at-start", { state: "off" })]);
+  }
 });
 
 test("a Tasmota's button isn't cut short by a brief timer, and has no limit after removal", async () => {

@@ -73,3 +73,12 @@ test("the timer ends the run of a Tasmota that ignores repeated commands to swit
     }
   }
 });
+
+test("a Tasmota keeps a PowerOnState that its other relays share, or that locks it on", async () => {
+  for (const settings of [{ otherRelays: { POWER2: "ON" } }, { powerOnState: 4 }]) {
+    const { plug, driver } = setUp();
+    Object.assign(plug.tasmota, settings);
+    await driver.read();
+    assert.equal(plug.revision, 0);
+  }
+});

@@ -163,9 +163,9 @@ test("an alert is raised when a plug is silent, swapped, locked, stuck, overload
   await switchTo("on");
   await listed([]);
 
-  const restores = (state: boolean) => () =>
-    Object.assign(plug, { restores: state, revision: plug.revision + 1 });
-  await comesAndGoes(["plug-unsafe-at-start"], restores(true), restores(false), HOUR_MS);
+  const refuse = () => Object.assign(plug, { powerOn: "last", refusesSettings: true });
+  const accept = () => Object.assign(plug, { refusesSettings: false });
+  await comesAndGoes(["plug-unsafe-at-start"], refuse, accept, HOUR_MS);
 });
 
 test("an alert is raised when a Zigbee sensor's broker, announcement or gateway is missing", async (context) => {

@@ -121,8 +121,8 @@ test("a plug that reboots and switches back on gets its timer again, and keeps i
   const { plug, lab, desk, hall, office, run, runUntil } = await heatedByPlug(
     context,
     "shelly-plus",
-    { restores: true },
   );
+  Object.assign(plug, { powerOn: "last", refusesSettings: true });
   await run(5 * MINUTE_MS);
   plug.cutPower(SECOND_MS);
   await run(10 * SECOND_MS);

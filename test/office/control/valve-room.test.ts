@@ -63,7 +63,8 @@ class Room {
     this.broker.onPublish = (topic, text) => {
       this.sent.push({ text, atMs: this.nowMs });
       this.broker.publish(topic, text);
-      Object.assign(this.valve, topic.endsWith("mode") ? { mode: text } : { setpoint: +text });
+      const name = topic.split("/").at(-1) ?? "";
+      Object.assign(this.valve, { [name]: name === "setpoint" ? Number(text) : text });
     };
   }
 
@@ -228,6 +229,28 @@ test("a valve is set to its only regulating mode, or to the mode in regulates_in
   for (const room of [only, named]) {
     assert.deepEqual([room.takeCommands(), room.problem], [["auto", "21"], undefined]);
   }
+});
+
+test("a valve of a known model is set to the mode in which it holds a temperature", async () => {
+  for (const [model_id, mode, commands, settings] of [
+    ["TRVZB", "auto", ["heat", "21"], {}],
+    ["SPZB0001", "heat", ["auto", "21"], {}],
+    ["TRVZB", "heat", ["auto", "21"], { regulates_in: "auto" }],
+  ] as const) {
+    const device = { identifiers: [zigbeeId(1)], model_id };
+    const room = await roomAtTarget({ mode, preset: "" }, { device }, settings);
+    assert.deepEqual([room.takeCommands(), room.problem], [commands, undefined]);
+  }
+});
+
+test("a valve that follows its own schedule is set to its manual preset", async () => {
+  const presets = { preset_mode_command_topic: "@/set/preset", preset_modes: ["auto", "manual"] };
+  const room = await roomAtTarget({ mode: "auto", preset: "auto" }, presets);
+  assert.deepEqual([room.takeCommands().slice(-2), room.problem], [["manual", "21"], undefined]);
+
+  Object.assign(room.valve, { preset: "auto", setpoint: 26 });
+  await room.run(3);
+  assert.deepEqual([room.valve.preset, room.valve.setpoint], ["manual", 21]);
 });
 
 test("an unreadable mode is reported as unknown, unless regulates_in is set", async () => {

@@ -2,6 +2,8 @@ import type { OpenDeviceBroker, Subscription } from "#base/device-broker";
 import { oncePer } from "#base/once-per";
 import { fault } from "#base/problems/fault";
 import { FaultError } from "#base/problems/fault-error";
+import type { Timers } from "#base/time/timers";
+import { FakeWills } from "./broker-wills.ts";
 
 /** A Pi as the broker sees it. Its shares end with its process. */
 interface BrokerClient {
@@ -24,7 +26,12 @@ export class FakeBroker {
   /** The Pis that can't connect. */
   readonly refused = new Set<BrokerClient>();
   readonly retained = new Map<string, string>();
+  readonly wills: FakeWills;
   private readonly shares = new Set<Share>();
+
+  constructor(timers?: Timers) {
+    this.wills = new FakeWills((topic, text) => this.onPublish(topic, text), timers);
+  }
 
   /** The Pis that use the broker now. */
   get clients(): readonly BrokerClient[] {
@@ -51,6 +58,11 @@ export class FakeBroker {
         publish: async (topic, text) => {
           this.connect(share);
           this.onPublish(topic, text);
+        },
+        leaveWill: async (will) => {
+          this.connect(share);
+          const isAlive = () => client.host.process === process && !this.refused.has(client);
+          return this.wills.open(will, isAlive);
         },
         close: () => void this.shares.delete(share),
       };

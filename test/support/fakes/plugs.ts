@@ -56,7 +56,10 @@ export class FakePlug {
   readonly requests: string[] = [];
   /** How often its saved settings have changed. */
   revision = 0;
-  restores: boolean;
+  /** Its setting for the relay's state after a power cut. */
+  powerOn: Switched | "last";
+  /** A Shelly answers a change of its settings with an error. */
+  refusesSettings = false;
   loadW = 1_200;
   /** More fields in the status of a Shelly, such as its sensors. */
   more: object = {};
@@ -78,7 +81,8 @@ export class FakePlug {
     const { speed = 1 } = options;
     this.mac = options.mac ?? "A8032ABE54DC";
     this.password = options.password;
-    this.restores = options.restores ?? model === "tasmota";
+    const restores = options.restores ?? model === "tasmota";
+    this.powerOn = restores ? "last" : "off";
     this.nowMs = options.nowMs ?? (() => performance.now() * speed);
     this.startedMs = this.nowMs();
   }
@@ -108,6 +112,11 @@ export class FakePlug {
   get timerLeftS(): number {
     const { timer } = this;
     return timer ? timer.seconds - (this.nowMs() - timer.fromMs) / SECOND_MS : 0;
+  }
+
+  savePowerOn(state: Switched): void {
+    this.powerOn = state;
+    this.revision += 1;
   }
 
   /** Somebody presses its button. */
@@ -177,7 +186,8 @@ export class FakePlug {
       this.cut = undefined;
       this.isTripped = false;
       this.startedMs = endsMs;
-      this.relay(wasOn && this.restores ? "on" : "off", "init", endsMs);
+      const isOn = this.powerOn === "last" ? wasOn : this.powerOn === "on";
+      this.relay(isOn ? "on" : "off", "init", endsMs);
     }
     for (;;) {
       const { timer } = this;

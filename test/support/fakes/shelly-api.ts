@@ -42,7 +42,10 @@ export function answerFirstShelly(plug: FakePlug, request: PlugRequest): HttpRep
   };
   if (pathname === "/relay/0") return json(relay);
   if (pathname === "/settings/relay/0") {
-    return json({ ...relay, default_state: plug.restores ? "last" : "off", auto_off: 0 });
+    const state = searchParams.get("default_state");
+    if (state !== null && plug.refusesSettings) return json("Bad Request", 400);
+    if (state === "on" || state === "off") plug.savePowerOn(state);
+    return json({ ...relay, default_state: plug.powerOn, auto_off: 0 });
   }
   if (pathname !== "/status") return { status: 404, headers: {}, body: "Not Found" };
   return json({
@@ -62,7 +65,12 @@ export interface RpcFrame {
   readonly id: number;
   readonly src?: string;
   readonly method: string;
-  readonly params?: { readonly id?: number; readonly on?: boolean; readonly toggle_after?: number };
+  readonly params?: {
+    readonly id?: number;
+    readonly on?: boolean;
+    readonly toggle_after?: number;
+    readonly config?: { readonly initial_state?: string };
+  };
   readonly auth?: Login;
 }
 
@@ -151,6 +159,9 @@ export class LaterShelly {
     if (method.startsWith("Switch.") && params.id !== 0) {
       return this.failure(frame, -105, `Argument 'id', value ${params.id} not found!`);
     }
+    if (method === "Switch.SetConfig" && this.plug.refusesSettings) {
+      return this.failure(frame, -103, "Invalid argument 'initial_state'");
+    }
     const result = this.resultOf(frame);
     if (result === undefined) return this.failure(frame, 404, `No handler for ${method}`);
     return { id: frame.id, src: this.id, dst: frame.src, result };
@@ -159,7 +170,9 @@ export class LaterShelly {
   private resultOf({ method, params = {} }: RpcFrame): object | undefined {
     const { plug } = this;
     const { mac, revision: cfg_rev, isOn: was_on } = plug;
-    const initial_state = plug.restores ? "restore_last" : "off";
+    const newState = method === "Switch.SetConfig" ? params.config?.initial_state : undefined;
+    if (newState === "on" || newState === "off") plug.savePowerOn(newState);
+    const initial_state = plug.powerOn === "last" ? "restore_last" : plug.powerOn;
     const config = { id: 0, name: null, initial_state, auto_on: false, auto_off: false };
     const unixtime = EPOCH_S + Math.floor(plug.nowMs() / SECOND_MS);
     const sys = { mac, restart_required: false, unixtime, uptime: plug.uptimeS, cfg_rev };
@@ -172,6 +185,7 @@ export class LaterShelly {
       "Switch.GetStatus": this.status(),
       "Switch.GetConfig": config,
       "Switch.Set": { was_on },
+      "Switch.SetConfig": { restart_required: false },
     };
     return results[method];
   }

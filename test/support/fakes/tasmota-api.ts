@@ -5,8 +5,10 @@ import { json } from "./shelly-api.ts";
 
 /** The commands of a plug with Tasmota, as its source code answers them. */
 export class TasmotaApi {
-  /** Its `PowerOnState`, if that is neither "off" nor "last state". */
+  /** Its `PowerOnState`, if that isn't "off", "on" or "last state". */
   powerOnState: number | undefined;
+  /** The states of its other relays, such as `POWER2`. */
+  otherRelays: Readonly<Record<string, string>> = {};
   /** Its `PulseTime`: tenths of a second up to 111, then seconds plus 100. */
   pulse = 0;
   stateText = { off: "OFF", on: "ON" };
@@ -40,10 +42,23 @@ export class TasmotaApi {
     const [name = "", value] = command.toLowerCase().split(" ");
     if (name === "status") return json(this.status());
     if (name === "pulsetime1") return json(this.pulseTime(value));
+    if (name === "poweronstate") return json(this.setPowerOnState(value));
     if (name === "maxpower") return json({ MaxPower: LIMIT_W });
     if (name !== "power1") return json({ Command: "Unknown" });
     if (value === "on" || value === "off") this.plug.command(value);
     return json({ POWER: this.stateText[this.plug.isOn ? "on" : "off"] });
+  }
+
+  private setPowerOnState(value: string | undefined): object {
+    if (value === "0" || value === "1") {
+      this.powerOnState = undefined;
+      this.plug.savePowerOn(value === "1" ? "on" : "off");
+    }
+    return { PowerOnState: this.powerOnNumber };
+  }
+
+  private get powerOnNumber(): number {
+    return this.powerOnState ?? { off: 0, on: 1, last: 3 }[this.plug.powerOn];
   }
 
   private pulseTime(value: string | undefined): object {
@@ -59,14 +74,18 @@ export class TasmotaApi {
   }
 
   private status(): object {
-    const { isOn, restores, mac, powerW, uptimeS } = this.plug;
-    const PowerOnState = this.powerOnState ?? (restores ? 3 : 0);
+    const { isOn, mac, powerW, uptimeS } = this.plug;
+    const PowerOnState = this.powerOnNumber;
     const Power = this.bitsAs === "number" ? Number(isOn) : String(Number(isOn));
     return {
       Status: { Module: 0, DeviceName: "Tasmota", Power, PowerOnState },
       StatusNET: { Hostname: "tasmota", Mac: mac.match(/../g)?.join(":") },
       StatusSNS: { ENERGY: { Total: 1.5, Power: powerW, Voltage: 230 } },
-      StatusSTS: { UptimeSec: uptimeS, POWER: this.stateText[isOn ? "on" : "off"] },
+      StatusSTS: {
+        UptimeSec: uptimeS,
+        POWER: this.stateText[isOn ? "on" : "off"],
+        ...this.otherRelays,
+      },
     };
   }
 }

@@ -1,4 +1,6 @@
 import type { Switched } from "#base/readings/actuator";
+import { SECOND_MS } from "#base/time/time";
+import type { Timers } from "#base/time/timers";
 import type { FakeBroker } from "./broker.ts";
 
 /**
@@ -42,5 +44,66 @@ export class ZigbeePlug extends ZigbeeDevice {
       const state = this.state.toUpperCase();
       later(() => this.report({ state }));
     };
+  }
+}
+
+/**
+ * A plug with a button and a power-on state. It also has Tuya's `countdown`, which toggles the relay
+ * when it ends. Every command to switch cancels the countdown, but the button doesn't.
+ */
+export class TimedZigbeePlug extends ZigbeeDevice {
+  state: Switched = "off";
+  readonly changes: Switched[] = [];
+  /** The values that were written to its options, such as `power_outage_memory on`. */
+  readonly writes: string[] = [];
+  /** Without Zigbee2MQTT and the broker, nothing reaches the plug, and nobody hears it. */
+  isCutOff = false;
+  private cancelCountdown = () => {};
+
+  constructor(
+    broker: FakeBroker,
+    topic: string,
+    private readonly timers: Timers,
+  ) {
+    super(broker, topic);
+    broker.onPublish = (to, text) => {
+      if (this.isCutOff || !to.startsWith(topic)) return;
+
+      const [, verb, option] = to.slice(topic.length).split("/");
+      if (option !== undefined) {
+        this.writes.push(`${option} ${text}`);
+        this.answer({ [option]: text });
+      } else if (verb === "set")
+        this.obey(text.startsWith("{") ? JSON.parse(text) : { state: text });
+      else this.answer({});
+    };
+  }
+
+  press(): void {
+    this.relay(this.state === "on" ? "off" : "on");
+  }
+
+  private obey({
+    state,
+    countdown,
+  }: {
+    readonly state: string;
+    readonly countdown?: number;
+  }): void {
+    this.cancelCountdown();
+    this.relay(state === "ON" ? "on" : "off");
+    if (countdown)
+      this.cancelCountdown = this.timers.set(countdown * SECOND_MS, () => this.press());
+  }
+
+  private relay(state: Switched): void {
+    if (state !== this.state) this.changes.push(state);
+    this.state = state;
+    this.answer({});
+  }
+
+  private answer(values: Readonly<Record<string, unknown>>): void {
+    const state = this.state.toUpperCase();
+    if (!this.isCutOff) this.timers.set(50, () => this.report({ ...values, state }));
   }
 }

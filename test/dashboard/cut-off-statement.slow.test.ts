@@ -1,19 +1,20 @@
-// A heater that would stay on if all Pis failed says so wherever it is set up or shown.
+// A heater that would stay on if all Pis failed can only be set up with a statement.
 
 import assert from "node:assert/strict";
 import test from "node:test";
+import type { Values } from "#base/settings/values";
 import type { DeviceDocument } from "#office/devices/schemas";
 import type { SelfDocument } from "#office/status/schemas";
 import { OLIVIA } from "../support/administrator.ts";
 import { zigbeeId } from "../support/fakes/zigbee.ts";
 import { RealOffice } from "../support/real-office.ts";
-import { accessibilityIssues, launch, PHONE, screenshot, skip, WALL } from "./chromium.ts";
+import { until } from "../support/until.ts";
+import { accessibilityIssues, launch, PHONE, screenshot, skip } from "./chromium.ts";
 import { signIn } from "./sign-in.ts";
 
-const LAPTOP = { width: 1_024, height: 700 };
-const WARNING = /can't switch itself off/;
+const LAPTOP = { width: 1_280, height: 800 };
 
-test("a plug without a timer warns when it is used for heating", { skip }, async (context) => {
+test("a heater on a plug without a timer needs its own cut-off", { skip }, async (context) => {
   const office = await RealOffice.start(context, ["hall-pi"]);
   const [hall = assert.fail()] = office.nodes;
   await office.addAdministrator();
@@ -23,13 +24,13 @@ test("a plug without a timer warns when it is used for heating", { skip }, async
   const page = await browser.newPage({ viewport: PHONE, locale: "en-GB" });
   page.setDefaultTimeout(60_000);
 
-  const warning = page.getByRole("note").filter({ hasText: WARNING }).first();
+  const statement = page.getByRole("checkbox", { name: /own thermostat or cut-off/ });
   const unfold = (text: string) => page.locator("summary", { hasText: text }).first().click();
-  const assertWarns = async (name: string) => {
-    await warning.waitFor();
-    for (const size of [WALL, LAPTOP, PHONE]) {
+  const assertAsks = async (name: string) => {
+    await statement.waitFor();
+    for (const size of [LAPTOP, PHONE]) {
       await page.setViewportSize(size);
-      await screenshot(page, `heating-warning-${name}-${size.width}`);
+      await screenshot(page, `cut-off-${name}-${size.width}`);
     }
     assert.deepEqual(await accessibilityIssues(page), []);
   };
@@ -48,33 +49,50 @@ test("a plug without a timer warns when it is used for heating", { skip }, async
   await context.test("the form for a discovered plug", async () => {
     const kind = page.getByLabel("What does it switch?");
     await kind.selectOption("heating");
-    await assertWarns("discovered");
+    await assertAsks("discovered");
     await kind.selectOption("light");
-    await warning.waitFor({ state: "detached" });
+    await statement.waitFor({ state: "detached" });
 
     await kind.selectOption("heating");
-    await page.getByRole("button", { name: "Hall", exact: true }).click();
+    const room = page.getByRole("button", { name: "Hall", exact: true });
+    await room.click();
+    await page.locator("[name=has_cut_off]:invalid:focus").waitFor();
+    await statement.check();
+    await room.click();
     await page.getByRole("heading", { name: "Plug", exact: true }).first().waitFor();
   });
 
-  await context.test("the device's page and its settings", async () => {
-    await warning.waitFor();
+  await context.test("the device's settings, which only ask for a new heater", async () => {
+    const kind = page.locator('[id="setting-mqtt_switch.kind"]');
+    const save = async (expected: string) => {
+      await page.locator("form", { has: kind }).getByRole("button", { name: "Save" }).click();
+      await until(`the plug is used for ${expected}`, async () => {
+        const confirm = page.getByRole("dialog").getByRole("button", { name: /^Change/ });
+        if (await confirm.isVisible()) await confirm.click();
+        const settings = await hall.get<Record<string, Values>>("/v1/device-settings");
+        return settings?.plug?.kind === expected;
+      });
+    };
     await unfold("Pi and configuration");
-    await page.locator("details.more > summary").click();
-    await page.getByText("If all Pis fail, this device stays as it is").waitFor();
-    await assertWarns("page");
+    await kind.waitFor();
+    assert.equal(await statement.count(), 0);
+
+    await kind.selectOption({ label: "Light" });
+    await save("light");
+    await page.getByRole("status").filter({ hasText: "Saved" }).waitFor();
+    await kind.selectOption({ label: "Heating" });
+    await assertAsks("page");
+    await statement.check();
+    await save("heating");
   });
 
   await context.test("the API and the command line", async () => {
     const devices = await hall.get<DeviceDocument[]>("/v1/devices");
-    const plug = devices?.find(({ name }) => name === "Plug");
-    assert.ok(plug?.may_keep_heating);
-    assert.match(plug.warning ?? "", WARNING);
+    assert.ok(devices?.find(({ name }) => name === "Plug")?.may_keep_heating);
 
-    const warningsOf = async (...words: string[]) => (await hall.cli("devices", ...words)).stderr;
-    assert.match(await warningsOf("show", plug.id), WARNING);
-    assert.doesNotMatch(await warningsOf("set", plug.id, "kind=light"), WARNING);
-    assert.match(await warningsOf("add", "mqtt", "topic=heater", "kind=heating"), WARNING);
+    const words = ["devices", "add", "mqtt", "topic=heater", "kind=heating"];
+    assert.match((await hall.cli(...words)).stderr, /--has-cut-off/);
+    assert.equal((await hall.cli(...words, "--has-cut-off")).code, 0);
   });
 
   await context.test("the form for a new switch, until its URL sets a timer", async () => {
@@ -83,9 +101,9 @@ test("a plug without a timer warns when it is used for heating", { skip }, async
       await page.getByRole("link", { name }).first().click();
     }
     await page.locator('[id="setting-http.kind"]').selectOption({ label: "Heating" });
-    await assertWarns("new");
+    await assertAsks("new");
 
     await page.getByLabel("URL to switch on").fill("http://127.0.0.1/on?for={seconds}");
-    await warning.waitFor({ state: "detached" });
+    await statement.waitFor({ state: "detached" });
   });
 });

@@ -1,0 +1,37 @@
+// Asks an administrator to state that a heater has its own thermostat or cut-off, if nothing else
+// would stop it after all Pis have failed.
+
+import { type BrokerPlace, locateBroker } from "#base/readings/fail-safe";
+import { MINUTE_MS } from "#base/time/time";
+import type { SettingsDocument } from "#office/settings/schemas";
+import type { LiveOffice } from "../connection/office.ts";
+import { useRead } from "../connection/use-read.ts";
+import type { Fields } from "../forms/forms.tsx";
+import { useTexts } from "../texts/locale.ts";
+
+/** Says whether the MQTT broker would outlive the Pis, and could therefore switch a heater off. */
+export function useBrokerPlace(office: LiveOffice): BrokerPlace {
+  const read = useRead<SettingsDocument>("/v1/settings", { everyMs: MINUTE_MS });
+  const { url = "" } = Object(read.data?.values.mqtt);
+  return locateBroker(url, [...office.nodes.values()]);
+}
+
+/** Returns the part of a request that holds the statement from a submitted form. */
+export function statementIn(fields: Fields): { readonly has_cut_off?: true } {
+  return "has_cut_off" in fields ? { has_cut_off: true } : {};
+}
+
+export function CutOffStatement() {
+  const t = useTexts("devices");
+  return (
+    <div>
+      <label class="tick">
+        <input type="checkbox" name="has_cut_off" aria-describedby="cut-off-reason" required />{" "}
+        {t("hasCutOff")}
+      </label>
+      <p class="note" id="cut-off-reason">
+        {t("whyCutOff")}
+      </p>
+    </div>
+  );
+}
