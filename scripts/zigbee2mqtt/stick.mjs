@@ -1,5 +1,6 @@
 // Runs Zigbee2MQTT with a fake for its radio stick, and six devices behind that. The working
-// directory is Zigbee2MQTT's installation, and ZIGBEE2MQTT_DATA has its configuration.
+// directory is Zigbee2MQTT's installation, and ZIGBEE2MQTT_DATA has its configuration. PLUG_MODEL
+// is the model of the plug.
 //
 // The parent process sends `{ name, cluster, values }` to make a device report. It gets the same
 // for each change of a device's attributes, with `isCommand` if Zigbee2MQTT asked for it.
@@ -24,7 +25,10 @@ const DEVICES = Object.entries({
   ],
   motion: ["SNZB-03P", { genPowerCfg: { ...BATTERY }, msOccupancySensing: {} }],
   window: ["SNZB-04P", { genPowerCfg: { ...BATTERY }, ssIasZone: {} }],
-  plug: ["S60ZBTPF", { genOnOff: { onOff: 0 }, haElectricalMeasurement: {}, seMetering: {} }],
+  plug: [
+    process.env.PLUG_MODEL,
+    { genOnOff: { onOff: 0 }, haElectricalMeasurement: {}, seMetering: {} },
+  ],
   valve: [
     "TRVZB",
     {
@@ -119,10 +123,11 @@ class Stick extends Adapter {
       return response;
     }
     const obey = (values) => setTimeout(() => this.report(device, cluster.name, values, true), 200);
-    if (command.name === "write" && cluster.name === "hvacThermostat") {
+    if (command.name === "write" && ["hvacThermostat", "genOnOff"].includes(cluster.name)) {
       obey(Object.fromEntries(payload.map(({ attrId, attrData }) => [nameOf(attrId), attrData])));
     }
     if (["on", "off"].includes(command.name)) obey({ onOff: Number(command.name === "on") });
+    if (command.name === "onWithTimedOff") obey({ onTime: payload.ontime });
     return answer("defaultRsp", { cmdId: command.ID, statusCode: Zcl.Status.SUCCESS });
   }
 

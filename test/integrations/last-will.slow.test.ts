@@ -7,7 +7,9 @@ import { BrokerConnection } from "#integrations/mqtt/mqtt";
 import { until } from "../support/until.ts";
 import { Mosquitto, noMosquitto } from "./mosquitto.ts";
 
-test("a will is only published if no Pi withdraws it or takes it over", { skip: noMosquitto() }, async (context) => {
+test("a will is only published if no Pi withdraws it or takes it over", {
+  skip: noMosquitto(),
+}, async (context) => {
   const broker = await Mosquitto.prepare();
   context.after(() => broker.end());
   await broker.start();

@@ -164,7 +164,10 @@ test("500 MQTT devices share a connection that survives a huge message and a bro
   const { open: openBroker } = new BrokerConnection(() => account);
   const clock = { monotonicMs: () => performance.now(), wallMs: Date.now };
   const deps = { openBroker, clock, timers: systemTimers };
-  const plug = new MqttSwitch({ discovery_id: zigbeeId(0), entity: "switch", kind: "switch", safe: "off" }, deps);
+  const plug = new MqttSwitch(
+    { discovery_id: zigbeeId(0), entity: "switch", kind: "switch", safe: "off" },
+    deps,
+  );
   const follower = {};
   const discovery = MqttDiscovery.follow(deps, follower);
   const other = openBroker();

@@ -66,7 +66,12 @@ test("an HTTP actuator checks both the status and the text of the response", asy
 
 test("an MQTT actuator reads common state reports, but only if it has a state topic", async () => {
   let hear = (_: string) => {};
-  const broker = { connect: async () => {}, publish: async () => {}, leaveWill: () => assert.fail(), close: () => {} };
+  const broker = {
+    connect: async () => {},
+    publish: async () => {},
+    leaveWill: () => assert.fail(),
+    close: () => {},
+  };
   const driver = new MqttActuator(ZIGBEE, {
     openBroker: (subscription) => {
       hear = (text) => subscription?.hear({ topic: ZIGBEE.state_topic, text, isRetained: false });

@@ -122,7 +122,10 @@ test("a Zigbee plug reports its total energy, and zero power while it is off", a
   const { broker, deps, check } = fixture();
   const today = ZIGBEE_MODELS.plug["sensor/energy"];
   announceZigbee(broker, 1, "plug", { "sensor/energy_today": today, ...ZIGBEE_MODELS.plug });
-  const plug = new MqttSwitch({ discovery_id: zigbeeId(1), entity: "switch", kind: "switch", safe: "off" }, deps);
+  const plug = new MqttSwitch(
+    { discovery_id: zigbeeId(1), entity: "switch", kind: "switch", safe: "off" },
+    deps,
+  );
   await check();
   await check();
 

@@ -203,7 +203,12 @@ test("an MQTT actuator's state is known only while both its broker and the devic
       retained = text.startsWith("ON") ? "ON" : "OFF";
       office.world.scheduler.set(100, () => hear(retained));
     };
-    return { connect, publish, leaveWill: () => assert.fail("a lamp has no will"), close: () => {} };
+    return {
+      connect,
+      publish,
+      leaveWill: () => assert.fail("a lamp has no will"),
+      close: () => {},
+    };
   };
 
   const lab = await office.add("lab-0", "lab");

@@ -43,16 +43,16 @@ test("a heater that is already set up can be edited and replaced without the sta
   const lab = await addLab(context);
   await lab.addDevices({ actuators: [{ ...URLS, name: "old", kind: "heating" }] });
   await lab.call("PATCH /v1/devices/old", { max_run_time: "2h" });
-  await lab.call("PUT /v1/devices/new", { ...ZIGBEE, name: "New", kind: "switch" });
-  await lab.call("DELETE /v1/devices/old?successor=new");
+  await lab.call("PUT /v1/devices/next", { ...ZIGBEE, name: "New", kind: "switch" });
+  await lab.call("DELETE /v1/devices/old?successor=next");
 });
 
 test("a plug without a timer only replaces one with a timer after the statement", async (context) => {
   const lab = await addLab(context);
   await lab.call("PUT /v1/devices/old", { ...HEATER, platform: "shelly", address: "192.0.2.50" });
-  await lab.call("PUT /v1/devices/new", { ...URLS, name: "New", kind: "switch" });
-  await assert.rejects(lab.call("DELETE /v1/devices/old?successor=new"), REFUSED);
+  await lab.call("PUT /v1/devices/next", { ...URLS, name: "New", kind: "switch" });
+  await assert.rejects(lab.call("DELETE /v1/devices/old?successor=next"), REFUSED);
 
-  await lab.call("PATCH /v1/devices/new", { kind: "heating", has_cut_off: true });
-  await lab.call("DELETE /v1/devices/old?successor=new");
+  await lab.call("PATCH /v1/devices/next", { kind: "heating", has_cut_off: true });
+  await lab.call("DELETE /v1/devices/old?successor=next");
 });

@@ -4,8 +4,6 @@ import { basename } from "node:path";
 import test from "node:test";
 import { isDeepStrictEqual } from "node:util";
 import { connectAsync } from "mqtt";
-import { fault } from "#base/problems/fault";
-import { problemSentence } from "#base/problems/sentence";
 import { MINUTE_MS } from "#base/time/time";
 import { WEEKDAYS } from "#base/time/week";
 import type { ActuatorDocument } from "#office/control/schemas";
@@ -21,7 +19,6 @@ const installed = process.env.ZIGBEE2MQTT_FOLDER;
 const skip = installed === undefined && "needs Zigbee2MQTT. Run: npm run tool -- test-zigbee2mqtt";
 const COMFORT = 21;
 const FROST = 7;
-const MODE_AUTO = 1;
 const MODE_HEAT = 4;
 
 /** Waits until the result of `read` has the fields in `wanted`. A failure shows the last result. */
@@ -216,8 +213,8 @@ async function checkDiscovery(site: Site): Promise<void> {
 
   for (const { id } of discoveredDevices)
     await site.followGuide("devices adopt", { DEVICE_ID: id });
-  await site.obeys("valve", { occupiedHeatingSetpoint: FROST * 100, systemMode: MODE_AUTO });
-  await site.shows("valve", { problem: problemSentence(fault("valve-mode-unknown"), "en") });
+  // The valve was following its own schedule, and nobody has chosen its mode yet.
+  await site.valveHas(FROST);
 
   await site.followGuide("regulates_in");
   await site.valveHas(FROST);
@@ -233,7 +230,7 @@ async function checkWithoutThermometer(site: Site): Promise<void> {
   await site.shows("valve", { setpoint: COMFORT, state: "off" });
   site.zigbee.report("valve", "hvacThermostat", { localTemp: 1_800 });
   await site.shows("valve", { setpoint: COMFORT, state: "on" });
-  assert.equal(site.zigbee.commands("valve").length, 4, "the mode and three setpoints");
+  assert.equal(site.zigbee.commands("valve").length, 3, "the mode and two setpoints");
 }
 
 async function checkValveKnob(site: Site): Promise<void> {

@@ -38,11 +38,12 @@ export class Zigbee2mqtt {
     writeFileSync(join(this.data, "configuration.yaml"), configuration);
   }
 
-  async start(): Promise<void> {
+  /** The plug is a Sonoff, unless you choose the Tuya, which has a countdown. */
+  async start(plugModel: "S60ZBTPF" | "TS011F" = "S60ZBTPF"): Promise<void> {
     const script = resolve("scripts/zigbee2mqtt/stick.mjs");
     this.child = spawn(join(this.installed, "bin", "node"), [script], {
       cwd: this.installed,
-      env: { ZIGBEE2MQTT_DATA: this.data },
+      env: { ZIGBEE2MQTT_DATA: this.data, PLUG_MODEL: plugModel },
       stdio: ["ignore", "ignore", "inherit", "ipc"],
     });
     this.child.on("message", (message) => this.messages.push(message as StickMessage));
