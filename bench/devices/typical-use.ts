@@ -22,7 +22,7 @@ export async function addHeaters(
 
   for (const [at, { id, room, target }] of heaters.entries()) {
     const pi = pis[at % pis.length];
-    const plug = { platform: "mqtt_switch", discovery_id: id, entity: "switch" };
+    const plug = { platform: "mqtt_switch", discovery_id: id, entity: "switch", has_cut_off: true };
     await pi?.send("PUT", `/v1/devices/${id}`, { ...plug, name: id, kind: "heating", room });
     await pi?.send("PATCH", `/v1/thermostats/${room}`, { mode: "heat", comfort: target });
   }

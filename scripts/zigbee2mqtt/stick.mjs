@@ -123,8 +123,11 @@ class Stick extends Adapter {
       return response;
     }
     const obey = (values) => setTimeout(() => this.report(device, cluster.name, values, true), 200);
-    if (command.name === "write" && ["hvacThermostat", "genOnOff"].includes(cluster.name)) {
-      obey(Object.fromEntries(payload.map(({ attrId, attrData }) => [nameOf(attrId), attrData])));
+    if (command.name === "write") {
+      const values = Object.fromEntries(payload.map((one) => [nameOf(one.attrId), one.attrData]));
+      if (cluster.name === "hvacThermostat") obey(values);
+      // A plug doesn't report its settings, and Tuya's aren't among the standard attributes.
+      if (cluster.name === "genOnOff") process.send({ name: device.name, values, isSetting: true });
     }
     if (["on", "off"].includes(command.name)) obey({ onOff: Number(command.name === "on") });
     if (command.name === "onWithTimedOff") obey({ onTime: payload.ontime });

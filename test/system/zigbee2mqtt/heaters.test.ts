@@ -44,8 +44,8 @@ async function heatedLab(context: TestContext, model: Parameters<Zigbee2mqtt["st
 test("the broker stops a Sonoff plug's heater after kill -9 of its only Pi", {
   skip,
 }, async (context) => {
-  const { pi, plugHas } = await heatedLab(context, "S60ZBTPF");
-  await plugHas("startUpOnOff", 0);
+  const { zigbee, pi, plugHas } = await heatedLab(context, "S60ZBTPF");
+  await until("it would start off", () => zigbee.settings("plug").startUpOnOff === 0);
 
   await pi.end("SIGKILL");
   const killedMs = performance.now();
@@ -59,7 +59,7 @@ test("a Tuya plug's heater gets a countdown, and starts off after a power cut", 
   skip,
 }, async (context) => {
   const { zigbee, plugHas } = await heatedLab(context, "TS011F");
-  await plugHas("moesStartUpOnOff", 0);
+  await until("it would start off", () => zigbee.settings("plug").moesStartUpOnOff === 0);
   await plugHas("onTime", 120);
 
   zigbee.report("plug", "genOnOff", { onTime: 90 });

@@ -15,6 +15,7 @@ interface StickMessage {
   readonly name: ZigbeeName | "stick";
   readonly values: Attributes;
   readonly isCommand?: boolean;
+  readonly isSetting?: boolean;
 }
 
 /** A real Zigbee2MQTT with the guide's configuration, and a fake for its stick and its devices. */
@@ -58,6 +59,12 @@ export class Zigbee2mqtt {
   /** The attributes of a device after each command that reached it. */
   commands(name: ZigbeeName): readonly Attributes[] {
     return this.messages.flatMap((one) => (one.name === name && one.isCommand ? [one.values] : []));
+  }
+
+  /** The settings that were written to a plug. */
+  settings(name: ZigbeeName): Attributes {
+    const written = this.messages.filter((one) => one.name === name && one.isSetting);
+    return Object.assign({}, ...written.map(({ values }) => values));
   }
 
   async remove(): Promise<void> {
