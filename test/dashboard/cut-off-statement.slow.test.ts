@@ -67,7 +67,7 @@ test("a heater on a plug without a timer needs its own cut-off", { skip }, async
     const save = async (expected: string) => {
       await page.locator("form", { has: kind }).getByRole("button", { name: "Save" }).click();
       await until(`the plug is used for ${expected}`, async () => {
-        const confirm = page.getByRole("dialog").getByRole("button", { name: /^Change/ });
+        const confirm = page.getByRole("dialog").getByRole("button", { name: "Save anyway" });
         if (await confirm.isVisible()) await confirm.click();
         const settings = await hall.get<Record<string, Values>>("/v1/device-settings");
         return settings?.plug?.kind === expected;
