@@ -76,6 +76,11 @@ test("a leak from 0.6.0 gets one all-clear, even if a Pi is updated later", asyn
   await push("leak", false);
   assert.equal((await after(11)).length, 1);
 
+  // After further messages, no entry of the log names the converted one any more.
+  await first.addDevices({ sensors: [{ platform: "push", name: "sink" }] });
+  await first.call("POST /v1/readings", { sensor: "sink", kind: "leak", value: true });
+  assert.equal((await after(2)).length, 1);
+
   const heal = office.partition([first], [late]);
   await restartAs(late, "1.0.0");
   heal();
