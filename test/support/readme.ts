@@ -14,19 +14,20 @@ const SHELL_LANGUAGES = ["", "sh", "bash"];
  *
  * @param heading - The text of the heading, such as "Try it". The section ends at the next heading
  *   of any level, so "Watercooler" selects only the introduction.
+ * @param page - Another Markdown file to read instead of the README.
  * @throws If there is no such section, or if it contains no commands.
  */
-export function readmeCommands(heading: string): string[] {
+export function readmeCommands(heading: string, page = "README.md"): string[] {
   const commands: string[] = [];
   let currentHeading = "";
 
-  const tokens = marked.lexer(readFileSync(inRepository("README.md"), "utf8"));
+  const tokens = marked.lexer(readFileSync(inRepository(page), "utf8"));
   marked.walkTokens(tokens, (token) => {
     if (token.type === "heading") currentHeading = token.text;
     if (isCode(token) && currentHeading === heading) commands.push(...commandsOf(token));
   });
 
-  if (commands.length === 0) throw new Error(`README.md has no commands under "${heading}".`);
+  if (commands.length === 0) throw new Error(`${page} has no commands under "${heading}".`);
   return commands;
 }
 

@@ -50,9 +50,9 @@ export function checkDataFormat(dataDir: string): Result<void> {
 /** Says why data is refused, and how to keep it. `subject` is a phrase such as "This backup". */
 export function explainOlderData(subject: string): string {
   return (
-    `${subject} is from before Watercooler ${OLDEST_VERSION}, so this version can't read it. ` +
-    `Nothing was changed. If it is from 0.7.0, run it with ${OLDEST_VERSION} first. See ` +
-    "docs/operations.md#if-your-data-is-too-old."
+    `${subject} is from before Watercooler ${OLDEST_VERSION}, so this version can't use its ` +
+    "accounts. Nothing was changed. To move its history and settings to a new office, follow " +
+    "the steps in docs/operations.md#if-your-data-is-too-old."
   );
 }
 

@@ -1,65 +1,141 @@
-// Starts this version on data folders that earlier versions saved. Never edit a saved folder to
-// make a test pass, because real Pis have the same data.
+// Opens the data folders, backups and exported settings that earlier versions wrote, and compares
+// today's answers with theirs. Never edit a saved file to make a test pass, because real Pis have
+// the same data.
 
 import assert from "node:assert/strict";
-import { chmodSync, cpSync, readdirSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import test, { type TestContext } from "node:test";
-import { HOUR_MS } from "#base/time/time";
-import type { HistoryDocument } from "#office/history/schemas";
+import { MINUTE_MS } from "#base/time/time";
+import type { ActuatorDocument } from "#office/control/schemas";
+import { TokenHolder } from "../../support/administrator.ts";
 import { folder } from "../../support/cli-harness.ts";
-import type { NodeProcess } from "../../support/node-process.ts";
-import { ADMINISTRATOR, HOUR_START_MS, RELEASES, savedPi } from "./saved-pi.ts";
+import { until } from "../../support/until.ts";
+import { readAnswers } from "./answers.ts";
+import { assertSameAlerts, assertSameOffice, assertSameSettings } from "./compare.ts";
+import { addSensorWithoutBroker, PLAN, pushLastReadings, waitForAlert } from "./furnish.ts";
+import {
+  ADMINISTRATORS,
+  copyData,
+  copySettings,
+  type Notes,
+  RELEASES,
+  readNotes,
+  SAVED,
+} from "./saved-office.ts";
+import { SavedPi } from "./saved-pi.ts";
+import { Surroundings } from "./surroundings.ts";
 
-/** Copies a data folder, and restores its private permissions, which Git doesn't store. */
-function copyPrivately(from: string, to: string): void {
-  cpSync(from, to, { recursive: true });
-  chmodSync(to, 0o700);
-  for (const name of readdirSync(to)) chmodSync(join(to, name), 0o600);
+/** The tests mostly wait, so several offices run at once. */
+const OFFICES_AT_ONCE = 8;
+
+interface Office {
+  /** The folder with the saved files. */
+  readonly saved: string;
+  readonly notes: Notes;
+  readonly pi: SavedPi;
+  readonly surroundings: Surroundings;
 }
 
-/** Starts a Pi on a copy of a saved folder, half an hour after its first hour of readings. */
-async function startSaved(context: TestContext, saved: string): Promise<NodeProcess> {
+/** Prepares a Pi without data, whose clock begins a minute after the saved Pi was stopped. */
+async function prepareOffice(context: TestContext, saved: string): Promise<Office> {
+  const notes = readNotes(saved);
+  const surroundings = await Surroundings.start(notes.firstPort);
   const data = join(folder(context), "data");
-  copyPrivately(saved, data);
-
-  const pi = await savedPi(data, HOUR_START_MS + 1.5 * HOUR_MS);
-  context.after(() => pi.end("SIGKILL"));
-  await pi.up();
-  return pi;
-}
-
-/** Checks everything that `save.ts` sets up. */
-async function checkSavedOffice(pi: NodeProcess): Promise<void> {
-  assert.match(await pi.text("/v1/targets/lab/temperature"), /"value":21.5/);
-  assert.match(await pi.text("/v1/people"), /"Ana"/);
-  assert.match(await pi.text("/v1/devices"), /"Box"/);
-  assert.match(await pi.text("/v1/settings"), /"away_after":"20min"/);
-
-  const chart = "/v1/history?room=lab&kind=temperature&from=-2h&step=1min";
-  const { points = [] } = (await pi.get<HistoryDocument>(chart)) ?? {};
-  assert.deepEqual([...new Set(points.map(([, value]) => value))], [19.5, 20.5]);
-
-  // The password still works, and the API token is still there.
-  await pi.send("POST", "/v1/sessions", ADMINISTRATOR);
-  const removal = await pi.cli("tokens", "remove", "Wall");
-  assert.equal(removal.code, 0, removal.stderr);
-}
-
-for (const version of readdirSync(RELEASES)) {
-  test(`a Pi opens the data folder of ${version}, and loses nothing`, async (context) => {
-    const pi = await startSaved(context, join(RELEASES, version));
-
-    await checkSavedOffice(pi);
-    assert.doesNotMatch(pi.log, /^\S+ (warn|error)/m);
+  const wallMs = notes.stoppedMs + MINUTE_MS;
+  const pi = await SavedPi.create({ data, wallMs, config: notes.config });
+  context.after(async () => {
+    await pi.end("SIGKILL");
+    surroundings.stop();
   });
+  return { saved, notes, pi, surroundings };
 }
 
-test("the settings that 0.8.0 exported can be imported, and change nothing", async (context) => {
-  const pi = await startSaved(context, join(RELEASES, "0.8.0"));
-  const before = await pi.send("GET", "/v1/office-file");
+async function checkStoredData(office: Office): Promise<void> {
+  const { pi, notes } = office;
+  await pi.up();
 
-  const imported = await pi.cli("settings", "import", join(RELEASES, "../settings-0.8.0.yaml"));
-  assert.equal(imported.code, 0, imported.stderr);
-  assert.deepEqual(await pi.send("GET", "/v1/office-file"), before);
+  // A single Pi can't tell how long it was off, so it needs new readings before it could heat.
+  await pushLastReadings(pi);
+  assertSameOffice(await readAnswers(pi), notes.answers);
+  assert.doesNotMatch(pi.log, /^(warn|error) /m);
+
+  const plan = await pi.send<{ pictures: { id: string }[] }>("GET", "/v1/plan");
+  assert.equal(await pi.text(`/v1/plan/pictures/${plan.pictures[0]?.id}`), PLAN);
+
+  await checkAccess(office);
+}
+
+async function checkAccess({ pi, notes: { secrets } }: Office): Promise<void> {
+  const statusWith = async (token: string) =>
+    (await new TokenHolder(token).fetch(`${pi.api}/v1/rooms`)).status;
+
+  for (const account of ADMINISTRATORS) await pi.send("POST", "/v1/sessions", account);
+  for (const token of secrets.valid) assert.equal(await statusWith(token), 200);
+  assert.equal(await statusWith(secrets.revoked), 401);
+}
+
+async function checkAlertsAndHeaters({ pi, notes, surroundings }: Office): Promise<void> {
+  pi.hurry();
+  await waitForAlert(pi, "attic");
+  await waitForAlert(pi, "cellar");
+  assertSameAlerts(await pi.get("/v1/alerts"), notes.answers);
+
+  // By the time that a new warning has arrived, the older alerts would have been sent too.
+  await addSensorWithoutBroker(pi, "Loft");
+  await until("the webhook has a message", () => surroundings.messages.length > 0);
+  const causes = surroundings.messages.flatMap((message) => Object(message).causes);
+  assert.deepEqual(new Set(causes), new Set(["device/loft/device-misconfigured"]));
+
+  await until("the Pi controls all heaters", async () => {
+    const heaters = await pi.send<ActuatorDocument[]>("GET", "/v1/actuators");
+    return heaters.every(({ state }) => state === "on" || state === "off");
+  });
+  assert.deepEqual(surroundings.listHeatedRooms(), []);
+}
+
+async function openFolder(office: Office): Promise<void> {
+  const { saved, pi } = office;
+  copyData(saved, pi.plan.data);
+  await checkStoredData(office);
+
+  // The office's own export changes nothing.
+  const before = await pi.get("/v1/office-file");
+  await pi.command(["settings", "import", join(saved, SAVED.settings)]);
+  assert.deepEqual(await pi.get("/v1/office-file"), before);
+
+  await checkAlertsAndHeaters(office);
+}
+
+async function restoreBackup(office: Office): Promise<void> {
+  await office.pi.command(["backup", "restore", join(office.saved, SAVED.backup)]);
+  await checkStoredData(office);
+  await checkAlertsAndHeaters(office);
+}
+
+async function importIntoNewOffice({ saved, notes, pi, surroundings }: Office): Promise<void> {
+  const file = `${pi.plan.data}.office.yaml`;
+  copySettings(saved, file, surroundings.webhookUrl);
+  await pi.up();
+
+  await pi.command(["settings", "import", file]);
+  assertSameSettings(await pi.get("/v1/office-file"), notes.answers);
+}
+
+const CHECKS = {
+  "the data folder opens whole, with no repeated alert and no heat": openFolder,
+  "the backup opens whole, with no repeated alert and no heat": restoreBackup,
+  "the exported settings furnish a new office": importIntoNewOffice,
+};
+
+test("the data of every saved version opens", { concurrency: OFFICES_AT_ONCE }, async (all) => {
+  const checkVersion = (version: string) =>
+    all.test(version, { concurrency: 1 }, async (context) => {
+      for (const [name, check] of Object.entries(CHECKS)) {
+        await context.test(name, async (t) =>
+          check(await prepareOffice(t, join(RELEASES, version))),
+        );
+      }
+    });
+  await Promise.all(readdirSync(RELEASES).map(checkVersion));
 });

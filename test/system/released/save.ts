@@ -1,80 +1,126 @@
-// "npm run tool -- save-data": sets up a small office as a user would, and keeps its data folder
-// under the version in package.json. Every later version must open it. The OpenAPI document is
-// saved too, because later versions may only add to it.
+// "npm run tool -- save-data [CHECKOUT...]": furnishes an office, and saves its data folder, a
+// backup, its exported settings and its answers. It takes about ten minutes, most of them waiting
+// for alerts.
+//
+// Without arguments, it saves this version. Its OpenAPI document is then saved too, because later
+// versions may only add to it. To save another version, name a built checkout of it. If you name
+// several, the first one furnishes the office, which is then updated to each of the others.
+
 import assert from "node:assert/strict";
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { gzipSync } from "node:zlib";
-import { HOUR_MS, MINUTE_MS } from "#base/time/time";
-import type { SegmentDocument } from "#office/history/schemas";
-import type { NodeProcess } from "../../support/node-process.ts";
-import { until } from "../../support/until.ts";
+import { randomInt } from "node:crypto";
 import {
-  ADMINISTRATOR,
-  BUILT_API,
-  HOUR_START_MS,
-  RELEASED_APIS,
-  RELEASES,
-  savedPi,
-} from "./saved-pi.ts";
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { gzipSync } from "node:zlib";
+import { compareVersions } from "#base/text/version";
+import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
+import { readAnswers } from "./answers.ts";
+import { leaveAlerts, measureAgain, setUp } from "./furnish.ts";
+import { exportTooOld, measureTooOld, setUpTooOld } from "./furnish-too-old.ts";
+import { MONDAY_MS, type Notes, RELEASES, SAVED, TOO_OLD } from "./saved-office.ts";
+import { BUILT_API, PI_NAME, RELEASED_APIS, SavedPi, versionOf } from "./saved-pi.ts";
+import { Surroundings } from "./surroundings.ts";
 
-const COMMANDS = [
-  "tokens add Wall --role view",
-  "devices add push --name Box --room lab",
-  "people add Ana 3c:22:fb:01:02:03",
-  "settings set presence.away_after 20min",
-  "targets set lab 21.5",
-];
+/** Each office has its own ports, below those of `freePorts`, so that tests can run together. */
+const PORTS = { min: 18_000, perOffice: 10, offices: 200 };
+const START_MS = MONDAY_MS + 10 * MINUTE_MS;
 
-async function setUp(pi: NodeProcess): Promise<void> {
-  await pi.send("POST", "/v1/administrators", ADMINISTRATOR);
-  for (const words of COMMANDS) {
-    const { code, stderr } = await pi.cli(...words.split(" "));
-    assert.equal(code, 0, `${words}: ${stderr}`);
-  }
-
-  await until("the Pi takes a reading", async () => (await pi.push("box", 19.5)) === 202);
-}
-
-/** The folder then has both a closed hour and an open one. */
-async function closeHour(pi: NodeProcess): Promise<void> {
-  await until("the Pi takes a reading", async () => (await pi.push("box", 20.5)) === 202);
-  await until("the first hour is closed", async () => {
-    const path = "/v1/history/segments?room=lab&kind=temperature";
-    const segments = (await pi.get<SegmentDocument[]>(path)) ?? [];
-    return segments.some(({ start }) => Date.parse(start) === HOUR_START_MS);
-  });
-}
-
-async function whileRunning(pi: NodeProcess, work: typeof setUp): Promise<void> {
-  try {
-    await pi.up();
-    await work(pi);
-  } finally {
-    await pi.end("SIGTERM");
-  }
-}
-
-const { version } = JSON.parse(readFileSync("package.json", "utf8")) as { version: string };
-const target = join(RELEASES, version);
+const checkouts = process.argv.slice(2).map((path) => resolve(path));
+const [first = resolve("."), ...updates] = checkouts;
+const last = updates.at(-1) ?? first;
+const version = versionOf(first);
+const isTooOld = compareVersions(version, "0.5.0") < 0;
+const name = first === last ? version : `${versionOf(last)}-after-${version}`;
+const target = join(isTooOld ? TOO_OLD : RELEASES, name);
 if (existsSync(target)) {
-  console.error(`${target} exists. If ${version} is not released yet, delete it and try again.`);
+  console.error(`${target} exists. If ${name} is not released yet, delete it and try again.`);
   process.exit(1);
 }
 
 const folder = mkdtempSync(join(tmpdir(), "watercooler-data-"));
 const data = join(folder, "data");
+const saved = join(folder, "saved");
+const firstPort = PORTS.min + PORTS.perOffice * randomInt(PORTS.offices);
+const surroundings = await Surroundings.start(firstPort);
+
+/** Returns the further keys of the configuration file. Only old versions had `history.keep`. */
+function configOf(checkout: string): object {
+  return compareVersions(versionOf(checkout), "0.7.0") < 0 ? { history: { keep: "all" } } : {};
+}
+
+async function whileRunning<T>(
+  checkout: string,
+  wallMs: Millis,
+  work: (pi: SavedPi) => Promise<T>,
+) {
+  const pi = await SavedPi.create({ data, wallMs, checkout, config: configOf(checkout) });
+  try {
+    await pi.up();
+    return await work(pi);
+  } finally {
+    await pi.end("SIGTERM");
+  }
+}
+
+/** A backup contains the configuration file, so it gets one without the paths of this machine. */
+async function saveBackup(pi: SavedPi): Promise<void> {
+  const config = join(folder, "watercooler.yaml");
+  writeFileSync(config, JSON.stringify({ node: { name: PI_NAME }, ...configOf(last) }));
+  await pi.command(["backup", join(saved, SAVED.backup), "--config", config]);
+}
+
+async function saveOffice(): Promise<void> {
+  const secrets = await whileRunning(first, START_MS, (pi) => setUp(pi, surroundings));
+  await whileRunning(first, START_MS + HOUR_MS, measureAgain);
+  for (const [index, checkout] of updates.entries()) {
+    await whileRunning(checkout, START_MS + (2 + index) * HOUR_MS, measureAgain);
+  }
+
+  await whileRunning(last, START_MS + DAY_MS, async (pi) => {
+    await leaveAlerts(pi, surroundings);
+    const answers = await readAnswers(pi);
+    writeFileSync(join(saved, SAVED.settings), await pi.command(["settings", "export"]));
+    await saveBackup(pi);
+
+    const config = configOf(last);
+    const notes: Notes = { stoppedMs: pi.wallMs, config, firstPort, secrets, answers };
+    writeFileSync(join(saved, SAVED.notes), `${JSON.stringify(notes)}\n`);
+  });
+}
+
+async function saveTooOldOffice(): Promise<void> {
+  await whileRunning(first, START_MS, (pi) => setUpTooOld(pi, surroundings));
+  await whileRunning(first, START_MS + HOUR_MS, async (pi) => {
+    await measureTooOld(pi);
+    writeFileSync(join(saved, SAVED.settings), await exportTooOld(pi));
+    await saveBackup(pi);
+    writeFileSync(join(saved, SAVED.notes), `${JSON.stringify({ firstPort })}\n`);
+  });
+}
+
 try {
-  await whileRunning(await savedPi(data, HOUR_START_MS + 10 * MINUTE_MS), setUp);
-  await whileRunning(await savedPi(data, HOUR_START_MS + HOUR_MS + 10 * MINUTE_MS), closeHour);
+  mkdirSync(saved);
+  await (isTooOld ? saveTooOldOffice() : saveOffice());
+  assert.deepEqual(surroundings.listHeatedRooms(), []);
 
-  const isData = (path: string) => !path.endsWith(".lock");
-  cpSync(data, target, { recursive: true, filter: isData });
-
-  const api = join(RELEASED_APIS, `${version}.json.gz`);
-  writeFileSync(api, gzipSync(readFileSync(BUILT_API)));
-  console.log(`Saved ${target} and ${api}. Commit them.`);
+  cpSync(data, join(saved, SAVED.data), {
+    recursive: true,
+    filter: (path) => !path.endsWith(".lock"),
+  });
+  cpSync(saved, target, { recursive: true });
+  if (checkouts.length === 0) {
+    writeFileSync(join(RELEASED_APIS, `${version}.json.gz`), gzipSync(readFileSync(BUILT_API)));
+  }
+  console.log(`Saved ${target}. Commit the new files.`);
 } finally {
+  surroundings.stop();
   rmSync(folder, { recursive: true, force: true });
 }

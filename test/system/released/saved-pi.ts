@@ -1,30 +1,107 @@
+// The Pi whose data is saved for each version. Its keys and passwords belong to no real office.
+
+import assert from "node:assert/strict";
+import { execFile, spawn } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { compareVersions } from "#base/text/version";
 import type { Millis } from "#base/time/time";
+import { PACKAGE_HINTS } from "../../support/cli-harness.ts";
 import { freePorts, NodeProcess } from "../../support/node-process.ts";
 import { inRepository } from "../../support/repository.ts";
 import { RUNTIME_ENV } from "../../support/service-unit.ts";
+import { until } from "../../support/until.ts";
 
-/**
- * The folder with one data folder for each release. "0.8.0-after-0.7.0" was saved by 0.7.0, and
- * then started once with 0.8.0.
- */
-export const RELEASES = inRepository("test/system/released/fixtures");
 /** The folder with the compressed OpenAPI document of each release from 0.8.0 on. */
 export const RELEASED_APIS = inRepository("test/system/released/openapi");
 /** The document that this version serves at /openapi.json. */
 export const BUILT_API = inRepository("dist/app/openapi.json");
 
-export const ADMINISTRATOR = { name: "Ana", password: "walnut lantern orbit" };
+export const PI_NAME = "lab-pi";
+const CLOCK = new URL("./clock.mjs", import.meta.url).href;
 
-/** The Pi measured in the hour that begins here. The test's clock stays near it for ever. */
-export const HOUR_START_MS = Date.parse("2026-12-29T04:00:00Z");
+interface SavedPiOptions {
+  readonly data: string;
+  /** The Pi's wall clock begins at this time, so that today's date makes no difference. */
+  readonly wallMs: Millis;
+  /** A built checkout of the version to run. The default is this repository. */
+  readonly checkout?: string;
+  /** Further keys of the configuration file. */
+  readonly config?: object;
+}
 
-/** The Pi with this data folder, not started. Its wall clock begins at `wallMs`. */
-export async function savedPi(data: string, wallMs: Millis): Promise<NodeProcess> {
-  const [meshPort = 0] = await freePorts(1);
-  const clock = `const{now}=Date;Date.now=()=>now()+${wallMs - Date.now()}`;
-  const prefix = [
-    "env",
-    `NODE_OPTIONS=${RUNTIME_ENV.NODE_OPTIONS} --import=data:text/javascript,${clock}`,
-  ];
-  return new NodeProcess({ name: "lab-pi", data, meshPort, peerPorts: [], sensors: [], prefix });
+export function versionOf(checkout: string): string {
+  return JSON.parse(readFileSync(join(checkout, "package.json"), "utf8")).version;
+}
+
+/** A real node of any version, on loopback. Its commands use the same version and clock. */
+export class SavedPi extends NodeProcess {
+  readonly version: string;
+  private readonly program: string;
+  private readonly clockOffsetMs: number;
+
+  private constructor(options: SavedPiOptions, meshPort: number) {
+    const { data, wallMs, checkout = inRepository("."), config = {} } = options;
+    super({ name: PI_NAME, data, meshPort, peerPorts: [], sensors: [], more: config });
+    this.version = versionOf(checkout);
+    this.program = join(checkout, "bin/watercooler.js");
+    this.clockOffsetMs = wallMs - Date.now();
+  }
+
+  /** Returns a Pi that hasn't been started yet. */
+  static async create(options: SavedPiOptions): Promise<SavedPi> {
+    const [meshPort = 0] = await freePorts(1);
+    return new SavedPi(options, meshPort);
+  }
+
+  get wallMs(): Millis {
+    return Date.now() + this.clockOffsetMs;
+  }
+
+  isBefore(version: string): boolean {
+    return compareVersions(this.version, version) < 0;
+  }
+
+  override start(config = this.prepare()): void {
+    const args = [this.program, "up", "--config", config];
+    const env = this.environment();
+    this.watch(spawn(process.execPath, args, { env, stdio: ["ignore", "ignore", "pipe"] }));
+  }
+
+  /** Starts the Pi, and waits for a route that every version has. */
+  override async up(): Promise<void> {
+    this.start();
+    await until(`version ${this.version} answers`, async () => {
+      assert.ok(this.isRunning, this.log);
+      return (await this.status("/v1/rooms")) === 200;
+    });
+  }
+
+  /** Lets the running Pi's time pass faster from now on, so that a test needn't wait for minutes. */
+  hurry(): void {
+    this.child?.kill("SIGUSR2");
+  }
+
+  /** Runs a command with this Pi's data folder, and returns its output. Throws if it fails. */
+  async command(words: readonly string[], variables: object = {}, input = ""): Promise<string> {
+    const node = this.isRunning ? ["--node", this.api ?? ""] : [];
+    const args = [this.program, ...words, ...node, "--data", this.plan.data];
+    const env = { ...this.environment(), ...variables };
+    const ended = promisify(execFile)(process.execPath, args, { env });
+    ended.child.stdin?.end(input);
+    return (await ended).stdout;
+  }
+
+  private environment(): NodeJS.ProcessEnv {
+    return {
+      ...RUNTIME_ENV,
+      ...PACKAGE_HINTS,
+      PATH: process.env.PATH,
+      HOME: "/dev/null",
+      TZ: "UTC",
+      NODE_OPTIONS: `${RUNTIME_ENV.NODE_OPTIONS} --import=${CLOCK}`,
+      CLOCK_OFFSET_MS: String(this.clockOffsetMs),
+    };
+  }
 }
