@@ -123,7 +123,7 @@ export function hostileEntries(
     unreached: [device, { isUnreached: 1 }],
     pushed: [device, { isPushed: 1 }],
     delivered: [device, { kinds: ["temperature"] }],
-    "refused-value": [`${device}.temperature`, { text: "unreadable" }],
+    "refused-value": ["#0", { text: "unreadable", subject: `${device}.temperature` }],
     pinned: [device, { source: "abc", pins: [{ name: "DS18B20-1", lastingName: "0000048EC41A" }] }],
     frequent: [device, { isFrequent: 1 }],
     "device-problem": [device, recordOfFault(fault("device-failing", { detail: "broken" }))],
