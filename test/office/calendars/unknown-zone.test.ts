@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { ok } from "#base/result";
+import { freeUntil } from "#dashboard/rooms/presence";
 import type { AlertDocument } from "#office/alerts/schemas";
 import { calendarsFeature } from "#office/calendars/feature";
 import { bookingsIn } from "#office/calendars/feed/occurrences";
@@ -45,6 +46,7 @@ test("a booking in an unknown time zone makes its room unknown around that time"
     /may be out of date/,
     "the meeting could begin later today",
   );
+  assert.equal(freeUntil((await shown()) ?? assert.fail()), "2026-01-11T22:00:00.000Z");
 
   assert.equal(await stateAt(74), "free");
   assert.deepEqual([await findAlert(), (await shown())?.problem], [undefined, undefined]);
