@@ -94,6 +94,7 @@ export function assembleNode(parts: AssemblyOptions): AssembledNode {
     // or drop it (`carryOver`), and update any age in it (`aged`).
     carryOver: (key, value) => rules.tables.carryOver(key, value),
     aged: (key, value, ageMs) => rules.tables.aged(key, value, ageMs),
+    mergeForks: (entries) => rules.tables.mergeForks(entries),
     // An incarnation is one numbered series of this node's writes. Its number is saved before its
     // first entry exists, so that it can't be reused after a crash.
     reserved: Number(snapshot.meta.incarnation ?? 0),

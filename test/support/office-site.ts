@@ -25,24 +25,28 @@ export class Site {
   private readonly writer: EntryWriter;
 
   constructor(
-    at: number,
+    private readonly number: number,
     readonly name: string,
     /** How many milliseconds its clock is ahead. */
     private readonly aheadMs = 0,
+    private readonly ownTables = tables,
+    /** Two processes of one node need different seeds. */
+    private readonly seed = 0,
   ) {
-    this.self = nodeIdOfKey(new Uint8Array(32).fill(at));
+    this.self = nodeIdOfKey(new Uint8Array(32).fill(number));
     const trust = { ...simTrust, verify: () => true, admit: () => true };
     this.replica = new Replica(portsWith(trust, tables));
     this.writer = new EntryWriter(this.replica, {
       self: this.self,
       credential: utf8("member"),
-      boot: `boot ${at}`,
+      boot: `boot ${number}`,
       moved: false,
-      random: new SeededRandom(at),
+      random: new SeededRandom(number + seed),
       codec,
       sign: (body) => simSign(this.self, body),
       carryOver: (_, value) => value,
       aged: (key, value, ageMs) => tables.aged(key, value, ageMs),
+      mergeForks: (entries) => ownTables.mergeForks(entries),
       reserved: 0,
       reserve: () => {},
     });
@@ -52,6 +56,19 @@ export class Site {
       nodeTable.encode({ name, room: "lab", version: "1", ...NOWHERE }),
       0,
     );
+  }
+
+  /** Returns this node as it runs from a copy of its present card, with the given clock. */
+  copyCard(nowMs: number, aheadMs = this.aheadMs): Site {
+    const copy = new Site(this.number, this.name, aheadMs, this.ownTables, this.seed + 1);
+    copy.hear(this, nowMs);
+    copy.mergeIncarnations(nowMs);
+    return copy;
+  }
+
+  /** Merges the entries that other processes with this node's identity have written. */
+  mergeIncarnations(nowMs: number): void {
+    this.writer.begin(nowMs, this.wall(nowMs));
   }
 
   wall(nowMs: number): number {

@@ -41,7 +41,12 @@ import {
   recordLosses,
 } from "../protocol/crdt/remove-wins-map.ts";
 import { changeItems, mergeItems } from "../protocol/crdt/remove-wins-set.ts";
-import { isSameWrite, replacing } from "../protocol/crdt/versioned-register.ts";
+import {
+  compareWriteIds,
+  hasSeen,
+  isSameWrite,
+  replacing,
+} from "../protocol/crdt/versioned-register.ts";
 import { type Entry, KEY_BYTES_MAX } from "../protocol/replica/entry.ts";
 import type { Replica } from "../protocol/replica/replica.ts";
 import {
@@ -419,15 +424,34 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
       }
 
       // This Pi has only one entry per key, and its own write still counts, so we store the merge.
-      const { winner, state } = merged;
-      const stamp = { wallMs: winner.wallMs, counter: 0 };
-      const value = JSON.stringify(state.value);
-      const write = { ...replaced, origin: self, by: self, stamp, author: winner.author, value };
-      const items = this.itemsOf(winner.key, state.value);
-      const itemChanges = changeItems(merging, items, items, write);
-      const encoded = this.encode(entry.key, { ...write, itemChanges }, state.edits);
-      return [{ key: entry.key, value: encoded }];
+      return [{ key: entry.key, value: this.encodeMerge(merged, replaced, self) }];
     });
+
+  /**
+   * Merges the writes that two processes of one Pi have made to a row, as when the Pi was started
+   * from an old SD card. Returns undefined if one of the writes can simply take the others' place.
+   */
+  mergeForks(entries: readonly Entry[]): Uint8Array | undefined {
+    // Both processes count their versions from the same number, so `concurrentWrites` would mistake
+    // the write with the lower version for a replaced one.
+    const writes = entries.flatMap((entry) => this.read(entry) ?? []);
+    const isReplaced = (write: ValidWrite<K, V>, index: number) =>
+      writes.some(
+        (other, at) => hasSeen(other, write) || (at < index && isSameWrite(other, write)),
+      );
+    const forks = writes
+      .filter((write, index) => !isReplaced(write, index))
+      .sort((left, right) => compareWriteIds(right, left));
+    const [latest] = forks;
+    if (latest === undefined || forks.length === 1) return undefined;
+
+    // A plain value has no parts that could be lost with it.
+    const { key } = latest.publicWrite;
+    if (!this.declaration.hasFields?.(key) && !this.declaration.setIn?.(key)) return undefined;
+
+    const merged = this.merge(forks);
+    return merged && this.encodeMerge(merged, replacing(writes), latest.by);
+  }
 
   /** Copies the write in an entry, for `self` to store. Returns undefined if it is invalid. */
   copyOf(entry: Entry, self: NodeId): ToWrite | undefined {
@@ -521,6 +545,20 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
     if (defaults === undefined) return editRow(write);
 
     return editFields({ value: defaults, edits: before?.state.edits ?? [] }, value, write);
+  }
+
+  /** Encodes the outcome of a merge as a write by `self`, which replaces the merged writes. */
+  private encodeMerge(
+    { winner, state, writes }: MergeOutcome<K, V>,
+    replaced: ReturnType<typeof replacing>,
+    self: NodeId,
+  ): Uint8Array {
+    const stamp = { wallMs: winner.wallMs, counter: 0 };
+    const value = JSON.stringify(state.value);
+    const write = { ...replaced, origin: self, by: self, stamp, author: winner.author, value };
+    const items = this.itemsOf(winner.key, state.value);
+    const itemChanges = changeItems(writes, items, items, write);
+    return this.encode(this.entryKey(winner.key), { ...write, itemChanges }, state.edits);
   }
 
   /** Encodes a write. A private value that has lost is left out, so that it gets erased. */

@@ -86,6 +86,11 @@ export class TableSet {
     return this.of(key)?.aged?.(value, ageMs) ?? value;
   }
 
+  /** Merges this Pi's concurrent entries for one key. Returns undefined if one of them should win. */
+  mergeForks(entries: readonly Entry[]): Uint8Array | undefined {
+    return this.of(entries[0]?.key ?? "")?.mergeForks?.(entries);
+  }
+
   /**
    * Whether an entry outlives the removal of its Pi. It does if its table can copy it with `kept`.
    */

@@ -58,6 +58,11 @@ export interface Table {
   /** Returns the value to rewrite after `ageMs`, for values that include their own age. */
   aged?(value: Uint8Array, ageMs: Millis): Uint8Array;
   /**
+   * Merges the values that several processes of this Pi have written to one key without knowing of
+   * each other. By default, or if this returns undefined, one of the values wins.
+   */
+  mergeForks?(entries: readonly Entry[]): Uint8Array | undefined;
+  /**
    * Set this if the table's rows must survive the removal of their Pi. It returns the copies that
    * `self` must write to preserve the removed Pi's entries. `nowMs` is the monotonic time.
    */

@@ -7,11 +7,13 @@ import fc from "fast-check";
 import * as v from "valibot";
 import { nameKey } from "#mesh/tables/keys";
 import { lwwMap } from "#mesh/tables/lww-map";
+import { TableSet } from "#mesh/tables/table-set";
 import { meet, Site } from "../../support/office-site.ts";
 
 const KEY = "thing";
 const YEAR_MS = 365 * 86_400_000;
 const RUNS = { numRuns: Number(process.env.LAW_RUNS ?? 100) };
+const SEEDED_RUNS = { numRuns: Number(process.env.LAW_RUNS ?? 25), seed: 20 };
 
 const declaration = {
   name: "example",
@@ -25,8 +27,8 @@ const tableWithFields = lwwMap({ ...declaration, setIn, hasFields: () => true })
 /** The same table as version 0.8.0 declares it. */
 const olderTable = lwwMap(declaration);
 
-function createSites(): [Site, Site, Site] {
-  return [new Site(1, "a"), new Site(2, "b"), new Site(3, "c", YEAR_MS)];
+function createSites(map = table): [Site, Site, Site] {
+  return [new Site(1, "a", 0, new TableSet([map])), new Site(2, "b"), new Site(3, "c", YEAR_MS)];
 }
 
 function outcomeOn({ replica }: Site, map = table) {
@@ -149,4 +151,87 @@ test("the items of two creations of a row with fields aren't mixed", () => {
 
   const outcome = outcomeOn(sites[2], tableWithFields);
   assert.deepEqual(outcome, { items: ["y"], lost: [{ items: ["x"] }] });
+});
+
+/** Adds an item to the list on one Pi, or removes it if it is there. */
+function toggle(site: Site, map: typeof table, item: string, nowMs: number): void {
+  const before = outcomeOn(site, map).items;
+  const items = before.includes(item) ? before.filter((one) => one !== item) : [...before, item];
+  assert.ok(map.set(site.at(nowMs), KEY, { items }).ok);
+}
+
+for (const [title, map] of Object.entries({ "a list": table, "a field": tableWithFields })) {
+  test(`in ${title} with 100 earlier edits, three Pis keep all of their items`, () => {
+    const steps = fc.array(fc.record({ at: place, from: fc.option(place, { freq: 2 }) }), {
+      maxLength: 12,
+      size: "max",
+    });
+    const law = fc.property(steps, (steps) => {
+      const sites = createSites();
+      const earlier = Array.from({ length: 100 }, (_, number) => `old-${number}`);
+      // Ten writes fill the record of changes as well as a hundred do, and take less time.
+      for (let count = 10; count <= earlier.length; count += 10)
+        map.set(sites[0].at(0), KEY, { items: earlier.slice(0, count) });
+      meet(sites, 0);
+
+      for (const [number, { at, from }] of steps.entries()) {
+        if (from !== null) sites[at].hear(sites[from], number);
+        toggle(sites[at], map, `new-${number}`, number);
+      }
+      meet(sites, steps.length);
+
+      const items = [...earlier, ...steps.map((_, number) => `new-${number}`)].sort();
+      for (const site of sites) assert.deepEqual(outcomeOn(site, map), { items, lost: [] });
+    });
+    fc.assert(law, SEEDED_RUNS);
+  });
+
+  test(`in ${title}, an old card keeps both its own edits and those that it had missed`, () => {
+    const toggles = (...items: string[]) =>
+      fc.array(fc.constantFrom(...items), { minLength: 1, maxLength: 5 });
+    const history = fc.record({
+      before: toggles("w", "x", "y", "z"),
+      missed: toggles("w", "x"),
+      onOldCard: toggles("y", "z"),
+      isEditedElsewhere: fc.boolean(),
+      isRestarted: fc.boolean(),
+      aheadMs: fc.constantFrom(0, -500),
+    });
+    const law = fc.property(history, ({ before, missed, onOldCard, ...more }) => {
+      const [pi, other] = createSites(map);
+      for (const item of ["first", ...before]) toggle(pi, map, item, 0);
+      let oldCard = pi.copyCard(1, more.aheadMs);
+
+      for (const item of missed) toggle(pi, map, item, 100);
+      other.hear(pi, 100);
+      if (more.isEditedElsewhere) toggle(other, map, "elsewhere", 150);
+
+      for (const item of onOldCard) toggle(oldCard, map, item, 200);
+      if (more.isRestarted) oldCard = oldCard.copyCard(250);
+      oldCard.hear(other, 300);
+      oldCard.mergeIncarnations(300);
+      other.hear(oldCard, 300);
+
+      const all = ["first", ...before, ...missed, ...onOldCard];
+      if (more.isEditedElsewhere) all.push("elsewhere");
+      const isPresent = (item: string) => all.filter((one) => one === item).length % 2 === 1;
+      const items = [...new Set(all)].filter(isPresent).sort();
+      for (const site of [oldCard, other])
+        assert.deepEqual(outcomeOn(site, map), { items, lost: [] });
+    });
+    fc.assert(law, { ...RUNS, seed: 20 });
+  });
+}
+
+test("if an old card's list can't be merged, the list that loses is a conflict", () => {
+  const [pi] = createSites();
+  olderTable.set(pi.at(0), KEY, { items: ["x"] });
+  const oldCard = pi.copyCard(1);
+  olderTable.set(pi.at(2), KEY, { items: ["x", "y"] });
+  toggle(oldCard, table, "z", 3);
+  oldCard.hear(pi, 4);
+  oldCard.mergeIncarnations(4);
+
+  const lost = [{ items: ["x", "z", "y"] }];
+  assert.deepEqual(outcomeOn(oldCard), { items: ["x", "z"], lost });
 });

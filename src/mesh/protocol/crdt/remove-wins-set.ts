@@ -38,7 +38,9 @@ export function changeItems(
     .map((item) => ({ item, origin, version }));
   const earlier = findCurrentChanges(writes)
     .filter(({ change, isAddition }) => isAddition === after.includes(change.item))
-    .map(({ change }) => change);
+    .map(({ change }) => change)
+    // The oldest changes come last, because they are the ones to drop if there are too many.
+    .sort((left, right) => right.version - left.version);
   return distinct([...own, ...earlier]).slice(0, CHANGES_MAX);
 }
 
@@ -53,14 +55,27 @@ export function mergeItems(write: SetWrite, writes: readonly SetWrite[]): readon
   });
 }
 
-/** A write has replaced a change if it has seen the change, but no longer lists it. */
+/** Returns the changes that none of the writes has replaced. */
 function findCurrentChanges(writes: readonly SetWrite[]) {
-  const isReplacedBy = (write: SetWrite, change: ItemChange) =>
-    !write.itemChanges.some((own) => isSameJson(own, change)) && hasSeenVersion(write, change);
-
   return writes.flatMap(({ items, itemChanges }) =>
     itemChanges
       .filter((change) => !writes.some((write) => isReplacedBy(write, change)))
       .map((change) => ({ change, isAddition: items.includes(change.item) })),
   );
+}
+
+/**
+ * A write has replaced a change if it has seen the change, but no longer lists it. Version numbers
+ * alone can't prove that it has, because a Pi that starts from an old SD card uses them again. So
+ * the write must also list a later change of the item, or else may have dropped the change as old.
+ */
+function isReplacedBy(write: SetWrite, change: ItemChange): boolean {
+  const { itemChanges } = write;
+  if (itemChanges.some((own) => isSameJson(own, change))) return false;
+
+  const hasLaterChange = itemChanges.some(
+    ({ item, version }) => item === change.item && version > change.version,
+  );
+  const mayHaveDropped = itemChanges.every(({ version }) => version >= change.version);
+  return (hasLaterChange || mayHaveDropped) && hasSeenVersion(write, change);
 }

@@ -113,7 +113,7 @@ export function hasSeenVersion(later: Replacing<unknown>, { origin, version }: V
 }
 
 /** Whether `later` lists exactly the write `earlier` as replaced. */
-function hasSeen(later: Replacing<unknown>, earlier: Replacing<unknown>): boolean {
+export function hasSeen(later: Replacing<unknown>, earlier: Replacing<unknown>): boolean {
   return listedWritesOfOrigin(later, earlier.origin).some((seenWrite) =>
     isExactly(seenWrite, earlier),
   );

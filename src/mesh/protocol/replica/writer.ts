@@ -50,6 +50,8 @@ export interface WriterOptions {
   carryOver(key: string, value: Uint8Array): Uint8Array | undefined;
   /** Updates the age inside a value that is written again after `ageMs`. */
   aged?(key: string, value: Uint8Array, ageMs: Millis): Uint8Array;
+  /** Combines a key's concurrent values. If it returns undefined, one of them wins. */
+  mergeForks?(entries: readonly Entry[]): Uint8Array | undefined;
   /** The highest incarnation reserved so far by any process with this data folder. */
   readonly reserved: number;
   /** Saves the number of a new incarnation, before its first entry exists. */
@@ -197,7 +199,7 @@ export class EntryWriter {
 
   /** Returns the values that a new incarnation begins with, given the writes that it merges. */
   private copies(merged: MergedWrites, nowMs: Millis): readonly Copy[] {
-    const { self } = this.options;
+    const { self, mergeForks } = this.options;
     const state = this.replica.state(self);
     if (state === undefined) return [];
     const values = mergeIncarnations(state, (incarnation) => this.ownIncarnations.has(incarnation));
@@ -205,7 +207,10 @@ export class EntryWriter {
     // for the deleted keys.
     const needsTombstones = !state.isIncludedIn(merged);
 
-    return [...values].flatMap(([key, { held, isRewritten }]): readonly Copy[] => {
+    return [...values].flatMap(([key, { held, isRewritten, forks }]): readonly Copy[] => {
+      const combined = forks.length > 1 ? mergeForks?.(forks) : undefined;
+      if (combined !== undefined) return [{ key, value: combined, written: undefined }];
+
       const written = isRewritten ? undefined : writeOf(held.entry);
       if (held.entry.value === undefined) {
         return needsTombstones ? [{ key, value: undefined, written }] : [];
@@ -256,6 +261,8 @@ interface MergedValue {
    * value is then treated as a new write, so that it replaces the other value everywhere.
    */
   readonly isRewritten: boolean;
+  /** The entries of all concurrent values, including `held`. */
+  readonly forks: readonly Entry[];
 }
 
 /**
@@ -264,7 +271,7 @@ interface MergedValue {
  * A value is superseded if an incarnation had seen its write and continued without it, because the
  * key was overwritten or deleted. If several values remain, they are concurrent. This process then
  * keeps its own value if it has one, and otherwise the latest write wins. A copied value therefore
- * never replaces a value that was written after it.
+ * never replaces a value that was written after it. The caller may still combine the values.
  *
  * This is an observed-remove map (Almeida, Shoker and Baquero, "Delta State Replicated Data Types",
  * JPDC 2018, section 7).
@@ -284,7 +291,9 @@ function mergeIncarnations(
     if (held === undefined) continue;
 
     const isRewritten = own !== undefined && latest !== undefined && !isSameWrite(own, latest);
-    values.set(key, { held, isRewritten });
+    // An incomplete incarnation's entries stay after a merge, but our later value includes them.
+    const forks = current.filter(({ heardMs }) => own === undefined || heardMs >= own.heardMs);
+    values.set(key, { held, isRewritten, forks: forks.map(({ entry }) => entry) });
   }
   return values;
 }
