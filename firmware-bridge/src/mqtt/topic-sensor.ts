@@ -84,7 +84,7 @@ export class TopicSensor implements WirelessDriver {
     const lastAlarmState = readings.findLast(({ written }) => isAlarmKind(written.kind));
     const values = readings
       .filter((reading) => !isRetained || reading === lastAlarmState)
-      .map(({ written: { kind }, value, ageMs }) => ({ kind, value, ageMs }))
+      .map(({ written: { kind }, value, ageMs, ownTimeMs }) => ({ kind, value, ageMs, ownTimeMs }))
       .map((measurement) =>
         isRetained ? { ...measurement, isCached: true as const } : measurement,
       );

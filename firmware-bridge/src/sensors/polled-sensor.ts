@@ -27,6 +27,8 @@ export interface Measurement {
   readonly part?: string | undefined;
   /** The age of the value, if a wireless device has passed on an earlier measurement. */
   readonly ageMs?: Millis;
+  /** The Unix time that its sender gave a leak state. */
+  readonly ownTimeMs?: Millis | undefined;
   /** A leak state of unknown age, such as one from a retained MQTT message. */
   readonly isCached?: true;
   /** Why the driver couldn't read the value, which is then NaN. */

@@ -10,7 +10,7 @@ import {
 } from "#base/readings/passage";
 import { NAME_LENGTH_MAX, type Reading } from "#base/readings/reading";
 import type { Millis } from "#base/time/time";
-import type { ChannelDevice } from "./channel.ts";
+import { type ChannelDevice, type ChannelName, keyOf } from "./channel.ts";
 import { FilteredSensor, TOO_MANY } from "./filtered-sensor.ts";
 import { calibrated } from "./filters/filters.ts";
 import type { CommonConfig } from "./platform.ts";
@@ -32,6 +32,8 @@ export interface PushedValue {
   readonly simulated?: boolean;
   /** The time since it was measured. */
   readonly ageMs?: Millis;
+  /** The Unix time that the program gave a leak state. */
+  readonly ownTimeMs?: Millis;
   /** Why the value couldn't be read, in which case it is NaN. */
   readonly unreadable?: Diagnosis;
 }
@@ -64,13 +66,20 @@ export class PushSensor extends FilteredSensor {
     return room === undefined ? this.name : `${this.name}.${room}`;
   }
 
+  /** Returns the monotonic times of a channel's last good reading, even if a filter held it back. */
+  lastReceived(name: ChannelName): Record<"measuredMs" | "receivedMs", Millis> | undefined {
+    const channel = this.channels.get(keyOf(name));
+    if (channel?.accepted === undefined) return undefined;
+    return { measuredMs: channel.accepted.measuredMs, receivedMs: channel.confirmedMs };
+  }
+
   /** Uses a value, or returns why it was refused. */
   push(pushed: PushedValue): Diagnosis | undefined {
     // `emit` is only set once the sensor has been started.
     if (this.emit === undefined)
       return `The sensor "${this.name}" isn't running. Try again in a moment.`;
 
-    const { kind, room, passage, ageMs, simulated = false } = pushed;
+    const { kind, room, passage, ageMs, ownTimeMs, simulated = false } = pushed;
     const sensor = this.keyIn(room);
     if (sensor.length > NAME_LENGTH_MAX) {
       return `The room name "${room}" is too long for this device. Add a separate device for that room.`;
@@ -79,6 +88,7 @@ export class PushSensor extends FilteredSensor {
     const value = Number(pushed.value);
     const reading = {
       ...toReading(this.config, { sensor, kind, value, ...(room && { room }) }),
+      ...(ownTimeMs && { ownTimeMs }),
       simulated,
     };
     if (passage !== undefined && !isAlarmKind(kind)) return this.countPassage(reading, passage);

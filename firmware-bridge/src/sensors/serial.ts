@@ -245,10 +245,16 @@ export class SerialDriver implements Sensor {
     this.skip(error.diagnosis, text);
   }
 
-  private report({ sensor, written, value, ageMs, people }: SerialReading): void {
+  private report({ sensor, written, value, ageMs, ownTimeMs, people }: SerialReading): void {
     const { kind, simulated = false } = written;
     if (people !== undefined) this.passageListener?.({ sensor, ...people });
-    const reading = toReading(this.config, { sensor, kind, value, ageMs });
+    const reading = toReading(this.config, {
+      sensor,
+      kind,
+      value,
+      ageMs,
+      ...(ownTimeMs && { ownTimeMs }),
+    });
     this.emit?.({ ...reading, simulated, ...(people && { isPassage: true }) });
   }
 

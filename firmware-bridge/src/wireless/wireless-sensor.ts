@@ -236,9 +236,11 @@ export class WirelessSensor implements Sensor {
     }
   }
 
-  private emitValue({ kind, value, part, isCached, unreadable, ageMs = 0 }: Measurement): void {
+  private emitValue(measurement: Measurement): void {
+    const { kind, value, part, isCached, unreadable, ownTimeMs, ageMs = 0 } = measurement;
     const sensor = part === undefined ? this.name : `${this.name}.${part}`;
     const reading = toReading(this.config, { sensor, kind, value, ...(ageMs > 0 && { ageMs }) });
+    if (ownTimeMs !== undefined) Object.assign(reading, { ownTimeMs });
     this.emit?.(Object.assign(reading, isCached && { isCached }, unreadable && { unreadable }));
   }
 

@@ -63,6 +63,13 @@ export function fitsKind({ kind, value }: SentMeasurement): boolean {
   return typeof value === "boolean" || value === 0 || value === 1;
 }
 
+interface TimedValue {
+  readonly value: number | boolean;
+  readonly ageMs?: Millis;
+  /** Only set for a leak, whose states must stay in order even if their times are in the future. */
+  readonly ownTimeMs?: Millis;
+}
+
 /**
  * Returns the value in its kind's standard unit, and its age if it has a usable timestamp. A time
  * in the future counts as now. Fails for an unknown unit or an invalid time.
@@ -70,7 +77,7 @@ export function fitsKind({ kind, value }: SentMeasurement): boolean {
 export function valueAndAge(
   { kind, value: given, unit, at }: SentMeasurement,
   nowWallMs: Millis,
-): Result<{ readonly value: number | boolean; readonly ageMs?: Millis }> {
+): Result<TimedValue> {
   const needsNoConversion = typeof given === "boolean" || unit === unitOf(kind);
   const value = needsNoConversion ? given : convertUnit(kind, given, unit ?? "");
   if (value === undefined) return err(explainLine("line-bad-unit", unit ?? "", kind).text);
@@ -80,7 +87,9 @@ export function valueAndAge(
   if (Number.isNaN(atMs)) return isAlarm({ kind, value }) ? ok({ value }) : err(TIME_RULE);
   if (atMs < UNIX_MS_MIN) return ok({ value });
 
-  return ok({ value, ageMs: Math.max(0, Math.round(nowWallMs - atMs)) });
+  const ageMs = Math.max(0, Math.round(nowWallMs - atMs));
+  const ownTimeMs = Math.min(Math.round(atMs), Number.MAX_SAFE_INTEGER);
+  return ok({ value, ageMs, ...(isAlarmKind(kind) && { ownTimeMs }) });
 }
 
 /**

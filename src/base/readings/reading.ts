@@ -24,6 +24,8 @@ export interface Reading {
   readonly everyMs: Millis;
   /** The time since the measurement. The default is 0. */
   readonly ageMs?: Millis;
+  /** The Unix time that its sender gave a leak state, even if that lies in the future. */
+  readonly ownTimeMs?: Millis | undefined;
   /** Set if a Pi or a broker is repeating an earlier value. This only matters for leaks. */
   readonly isCached?: true;
   /** Set for a count that is only sent when someone passes through a door. */

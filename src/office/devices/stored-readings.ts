@@ -12,17 +12,18 @@
 
 import { brieflyPer } from "#base/once-per";
 import { isCustomKind } from "#base/readings/custom-kind";
-import { isPlausible, KIND_NAMES, type Kind } from "#base/readings/kind";
+import { isAlarmKind, isPlausible, KIND_NAMES, type Kind } from "#base/readings/kind";
 import { isName, type Reading } from "#base/readings/reading";
 import { DAY_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { NodeContext } from "#mesh/node-context";
 import type { Entry } from "#mesh/protocol/replica/entry";
 import type { HeldEntry, OriginState } from "#mesh/protocol/replica/origin-state";
+import { stampOf, type Version } from "./reading-versions.ts";
 import { findGeneration } from "./settings-hash.ts";
 import { type SampleRecord, sampleTable, sharedSamplesTable } from "./tables.ts";
 
 /** A valid reading from the sample of a sensor. */
-export type StoredReading = SampleRecord["readings"][number] & {
+export type StoredReading = Omit<SampleRecord["readings"][number], "versions"> & {
   readonly sensor: string;
   readonly kind: Kind;
   /** `SENSOR/KIND`, which is unique among the readings of a node. */
@@ -30,6 +31,7 @@ export type StoredReading = SampleRecord["readings"][number] & {
   readonly room: string;
   readonly ageMs: Millis;
   readonly everyMs: Millis;
+  readonly versions?: readonly Version[] | undefined;
 };
 
 /** The valid readings of one sensor in an entry. */
@@ -108,6 +110,8 @@ function validateSample(sensor: string, sample: SampleRecord): StoredSample {
       overdueMs: reading.overdueMs,
       settingsHash: reading.settingsHash,
       generation: reading.generation,
+      versions: reading.versions?.list,
+      ownTimeMs: reading.ownTimeMs,
       sensor,
       kind,
       key,
@@ -141,6 +145,7 @@ export function storedReading(
     pauses: reading.pauses,
     settingsHash: reading.settingsHash,
     generation: findGeneration(replica, sensor, kind),
+    ownTimeMs: isAlarmKind(kind) ? reading.ownTimeMs : undefined,
     // A filter can hold a reading back until it is already overdue.
     overdueMs: overdueMs === Infinity ? undefined : overdueMs && Math.max(0, overdueMs),
   };
@@ -162,14 +167,10 @@ export function isOpenContact({ kind, value }: StoredReading): boolean {
   return kind === "contact" && value === 0;
 }
 
-interface LeakState {
-  readonly value: number | boolean;
-  readonly changedMs?: Millis | undefined;
-}
-
-/** Sorts the states of one leak sensor from the earliest to the latest. In a tie, wet is later. */
-export function compareLeakStates(left: LeakState, right: LeakState): number {
-  return (left.changedMs ?? 0) - (right.changedMs ?? 0) || Number(left.value) - Number(right.value);
+/** Adds versions to a reading. A leak state also gets the stamp by which version 0.9.0 orders it. */
+export function withVersions(reading: StoredReading, versions: readonly Version[]): StoredReading {
+  const changedMs = isAlarmKind(reading.kind) ? stampOf({ versions }) : undefined;
+  return { ...reading, versions, changedMs };
 }
 
 /** Returns the last readings that this node wrote for a sensor, with their current age. */
@@ -223,6 +224,7 @@ export function toSample(readings: readonly StoredReading[]): SampleRecord {
       ageMs: reading.ageMs === 0 ? undefined : reading.ageMs,
       everyMs: reading.everyMs === everyMs ? undefined : reading.everyMs,
       room: reading.room === room ? undefined : reading.room,
+      versions: reading.versions && { list: reading.versions },
     })),
   };
 }

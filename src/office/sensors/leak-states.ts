@@ -1,58 +1,83 @@
 // Puts the states of a leak sensor in order, across all Pis that report it.
 //
-// A leak sensor may say "wet" once and then sleep, so an older "dry" must never take its place. The
-// age of a reading can't ensure that, because Pis repeat values, and a restart loses their ages.
-// Instead, each new state gets a higher `changedMs` than all known ones, like a Lamport timestamp.
+// A leak sensor may say "wet" once and then sleep, so an older "dry" must never take its place.
+// Neither clocks nor ages can ensure that, because Pis repeat values, and a restart loses their
+// ages. Instead, a state only replaces the states that its Pi had seen (see
+// `devices/reading-versions.ts`). The sensor is wet as long as any "wet" hasn't been replaced.
 //
 // A reading's `value` is 1 for wet and 0 for dry. `everyMs` is the expected time until the next
 // reading, and 0 marks the value as stale. `isCached` marks a stored value that is being repeated.
 
 import { isAlarmKind } from "#base/readings/kind";
-import { DELAY_MS_MAX } from "#base/readings/measurement";
 import type { Reading } from "#base/readings/reading";
 import type { Millis } from "#base/time/time";
+import type { KnownLeak } from "#firmware-bridge/sensors/sensor";
 import type { NodeContext } from "#mesh/node-context";
 import { compareTexts } from "#mesh/protocol/crdt/lattice";
+import {
+  hasSeen,
+  mergeVersions,
+  nextVersions,
+  stampOf,
+  unreplacedReadings,
+  type Version,
+} from "../devices/reading-versions.ts";
 import { matchesSettings } from "../devices/settings-hash.ts";
-import { compareLeakStates, readingsIn, writtenAt } from "../devices/stored-readings.ts";
+import { readingsIn, writtenAt } from "../devices/stored-readings.ts";
 import { sampleTable } from "../devices/tables.ts";
 
-/** Finds a sensor's latest state, however stale it is, and the Pi that wrote it last. */
-export function findLeakState({ replica }: NodeContext, sensor: string) {
+/** Returns a sensor's states that haven't been replaced, with the one that decides last. */
+function listLeakStates({ replica }: NodeContext, sensor: string) {
   const states = [...replica.origins()].flatMap(({ origin }) => {
-    const entry = sampleTable.row(replica, origin, sensor)?.entry;
-    const reading = entry && readingsIn(entry).find(({ kind }) => isAlarmKind(kind));
-    if (entry === undefined || reading === undefined || !matchesSettings(replica, reading))
-      return [];
+    const row = sampleTable.row(replica, origin, sensor);
+    const reading = row && readingsIn(row.entry).find(({ kind }) => isAlarmKind(kind));
+    if (row === undefined || reading === undefined || !matchesSettings(replica, reading)) return [];
 
-    const { value, changedMs = 0, heldMs = 0 } = reading;
-    const measuredMs = (reading.wallMs ?? writtenAt(entry, reading)) - heldMs;
-    return { origin, reading, value, changedMs, measuredMs, stampMs: entry.stamp.wallMs };
+    const { value, versions, changedMs, heldMs = 0 } = reading;
+    const measuredMs = (reading.wallMs ?? writtenAt(row.entry, reading)) - heldMs;
+    return { origin, row, reading, value, versions, changedMs, measuredMs };
   });
 
-  // Sort by `changedMs`, with wet counting as later in a tie. Equal states are ordered by when they
-  // were written.
-  states.sort(
+  // Copies of one state are ordered by when they were written.
+  return unreplacedReadings(states).sort(
     (left, right) =>
-      compareLeakStates(left, right) ||
-      left.stampMs - right.stampMs ||
+      left.value - right.value ||
+      stampOf(left) - stampOf(right) ||
+      left.row.entry.stamp.wallMs - right.row.entry.stamp.wallMs ||
       compareTexts(left.origin, right.origin),
   );
-  return states.at(-1);
 }
 
-/** Returns the age of a sensor's latest "wet", or Infinity if it is dry or a clock was wrong. */
-export function findLeakAge(context: NodeContext, sensor: string): Millis {
-  const state = findLeakState(context, sensor);
-  if (state === undefined || state.value === 0) return Infinity;
-
-  const ageMs = context.clock.wallMs() - state.measuredMs;
-  return ageMs < -DELAY_MS_MAX ? Infinity : Math.max(0, ageMs);
+/** Finds a sensor's latest state, however stale it is, and the Pi that wrote it last. */
+export function findLeakState(context: NodeContext, sensor: string) {
+  return listLeakStates(context, sensor).at(-1);
 }
 
-/** Whether this Pi's entry has a sensor's latest state, and must therefore be kept. */
+/** Returns the times of a sensor's latest "wet", or undefined if the sensor is dry. */
+export function findLeak(context: NodeContext, sensor: string): KnownLeak | undefined {
+  const { clock } = context;
+  const wet = listLeakStates(context, sensor).filter(({ value }) => value !== 0);
+  if (wet.length === 0) return undefined;
+
+  // A state is at least as old as its entry, even if a fast clock has dated it in the future.
+  const ages = wet.map(({ row, measuredMs }) =>
+    Math.max(clock.wallMs() - measuredMs, clock.monotonicMs() - row.heardMs),
+  );
+  const ownTimes = wet.map(({ reading }) => reading.ownTimeMs ?? 0);
+  return { ageMs: Math.min(...ages), ownTimeMs: Math.max(...ownTimes) };
+}
+
+/**
+ * Whether this Pi's entry has one of a sensor's latest states, and must therefore be kept. Of two
+ * concurrent "dry" states, each may have ended another "wet", so both are kept.
+ */
 export function hasLatestLeakState(context: NodeContext, sensor: string): boolean {
-  return findLeakState(context, sensor)?.origin === context.self;
+  const states = listLeakStates(context, sensor);
+  const own = states.find(({ origin }) => origin === context.self);
+  if (own === undefined) return false;
+
+  const later = states.slice(states.indexOf(own) + 1);
+  return !later.some((state) => hasSeen(state, own));
 }
 
 /** Whether a reading is a leak state, and the office's latest state is the opposite. */
@@ -75,17 +100,28 @@ export function mayChangeLeakState({ value, everyMs, isCached }: Reading): boole
   return everyMs > 0 && (isWet || !isCached);
 }
 
-/** Returns the `changedMs` for a leak reading that this Pi is about to write. */
-export function stampLeakState(context: NodeContext, reading: Reading): Millis {
-  const { value, changedMs = 0 } = findLeakState(context, reading.sensor) ?? {};
-  // Repeating the latest state isn't a change, so it keeps that state's stamp.
+/** Returns the versions for a leak reading that this Pi is about to write. */
+export function versionLeakState(context: NodeContext, reading: Reading): Version[] {
+  const states = listLeakStates(context, reading.sensor);
+  // Repeating the latest state isn't a change, so it keeps that state's versions.
   const isRepeat = reading.isCached || reading.everyMs === 0;
-  if (isRepeat && value === reading.value) return changedMs;
+  if (isRepeat && states.at(-1)?.value === reading.value)
+    return mergeVersions(states.filter(({ value }) => value === reading.value));
 
-  // The lowest possible stamp keeps this reading from replacing a later state.
-  if (!mayChangeLeakState(reading)) return 0;
+  // Without versions, this reading can't replace any other state.
+  if (!mayChangeLeakState(reading)) return [];
 
   const measuredMs = context.clock.wallMs() - (reading.ageMs ?? 0);
-  const nextMs = Math.max(Math.floor(measuredMs), changedMs + 1);
-  return Math.min(nextMs, Number.MAX_SAFE_INTEGER);
+  return nextVersions(states, context.self, lowestStamp(reading, measuredMs));
+}
+
+/**
+ * Returns the lowest stamp for a reading that was measured at this Unix time. A "dry" doesn't take
+ * its stamp from the clock, because a fast clock would let it end a later "wet" of version 0.9.0.
+ */
+export function lowestStamp(
+  { kind, value }: Pick<Reading, "kind" | "value">,
+  atMs: Millis,
+): Millis {
+  return isAlarmKind(kind) && value === 0 ? 0 : atMs;
 }

@@ -6,7 +6,7 @@
 // The platform "push" stands for readings that scripts send to the API.
 
 import { isListed } from "#base/readings/custom-kind";
-import { isAlarmKind, isSlowKind, type Kind } from "#base/readings/kind";
+import { isSlowKind, type Kind } from "#base/readings/kind";
 import type { Passage } from "#base/readings/passage";
 import type { Reading } from "#base/readings/reading";
 import { isSameList } from "#base/same-list";
@@ -34,11 +34,13 @@ import {
   readingsIn,
   storedReading,
   toSample,
+  withVersions,
   writeReadings,
 } from "../devices/stored-readings.ts";
 import { sampleTable } from "../devices/tables.ts";
 import { officeMeasurements } from "../settings/tables.ts";
-import { hasLatestLeakState, stampLeakState } from "./leak-states.ts";
+import { hasLatestLeakState } from "./leak-states.ts";
+import { versionPushedReading } from "./pushed-order.ts";
 import { repeatReading } from "./repeated-reading.ts";
 import type { Sensors } from "./sensors.ts";
 import { WirelessPublisher } from "./wireless/publisher.ts";
@@ -227,13 +229,9 @@ export class ReadingPublisher implements Service {
 
     const reported = { ...reading, value: this.doors.valueToReport(reading) };
     const stored = storedReading(this.context, reported, this.trackMotion(reading));
-    // A script may send "wet" to one Pi and "dry" to another. `changedMs` tells which is the
-    // latest.
-    const needsOrder = isAlarmKind(kind) && platform === "push";
-    readings.set(
-      kind,
-      needsOrder ? { ...stored, changedMs: stampLeakState(this.context, reading) } : stored,
-    );
+    // A script may send its next reading to another Pi. The versions tell which is the latest.
+    const versions = platform === "push" ? versionPushedReading(this.context, reading) : undefined;
+    readings.set(kind, versions ? withVersions(stored, versions) : stored);
   }
 
   private writeBatch(): void {

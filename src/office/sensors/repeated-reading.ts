@@ -16,7 +16,7 @@ export function repeatReading(
   context: NodeContext,
   reading: StoredReading,
 ): StoredReading | undefined {
-  const { ageMs, heldMs = 0, overdueMs, stillMs, changedMs } = reading;
+  const { ageMs, heldMs = 0, overdueMs, stillMs, changedMs, versions } = reading;
   // A reading stays valid for two of its intervals (see `freshMs`).
   const everyMs = Math.ceil(reading.everyMs - ageMs / 2);
   if (everyMs <= 0 || reading.restored === 1 || !isOnlySource(context, reading)) return undefined;
@@ -27,6 +27,7 @@ export function repeatReading(
     heldMs: heldMs + ageMs,
     overdueMs: overdueMs && Math.max(0, overdueMs - ageMs),
     changedMs,
+    versions,
   };
 }
 

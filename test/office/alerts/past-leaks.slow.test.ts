@@ -135,3 +135,20 @@ test("a late leak is reported if all Pis restart while it waits for its dry read
   for (const pi of office.pis) await pi.start();
   assert.match(await messages(), CURRENT);
 });
+
+test("a leak that dries while its Pi is cut off doesn't become current again", async (context) => {
+  const { office, messages, isFiring } = await startOffice(context, "one request");
+  const [first = assert.fail(), second = assert.fail(), last = assert.fail()] = office.pis;
+  for (let repeat = 0; repeat < 4; repeat++) {
+    await office.run(10 * SECOND_MS);
+    await office.wait(last.call("POST /v1/readings", { sensor: "floor", leak: true }));
+  }
+  const heal = office.partition([last], [first, second]);
+  await office.run(MINUTE_MS);
+  await office.wait(second.call("POST /v1/readings", { sensor: "floor", leak: false }));
+  await messages(3);
+
+  heal();
+  assert.doesNotMatch(await messages(3), /Critical:/);
+  assert.equal(isFiring(), false);
+});

@@ -14,6 +14,8 @@ export interface CurrentReading {
   readonly value: number;
   /** The time since the measurement, or 0 if the line has no time of its own. */
   readonly ageMs: Millis;
+  /** The Unix time that the line gives for a leak state. */
+  readonly ownTimeMs?: Millis;
 }
 
 export interface CurrentLine {
@@ -56,6 +58,6 @@ function judgeValue(
   if (!measured.ok || isTooOld(kind, measured.value.ageMs))
     return refuse("line-bad-time", "", kind);
 
-  const { value, ageMs = 0 } = measured.value;
-  return ok({ written, value: Number(value), ageMs });
+  const { value, ageMs = 0, ownTimeMs } = measured.value;
+  return ok({ written, value: Number(value), ageMs, ...(ownTimeMs && { ownTimeMs }) });
 }
