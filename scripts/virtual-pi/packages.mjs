@@ -7,8 +7,8 @@ import { ARCHITECTURES, nodeVersion } from "../../deploy/deb/runtime.mjs";
 import { once, tidy } from "./kernel.mjs";
 
 /**
- * Versions before and after every published release. The older one can't be below 0.8.0, or its
- * data would be refused as too old.
+ * Versions before and after every published release. The older one can't be below 0.8.0, because
+ * the service refuses an automatic update that could roll back to such a version.
  */
 export const OLDER = "0.8.1";
 export const NEWER = "1000.0.0";

@@ -101,7 +101,7 @@ function isClosed(category: AuditCategory): category is ClosedCategory {
 }
 
 /** Selects events that have no Lamport clock by their time, in the same way as version 0.5.0. */
-export function selectNewest<E extends Pick<RecordedEvent, "wallMs" | "pi" | "author">>(
+function selectNewest<E extends Pick<RecordedEvent, "wallMs" | "pi" | "author">>(
   events: readonly E[],
 ): E[] {
   const newestFirst = events.toSorted(
