@@ -4,7 +4,7 @@ import "#firmware-bridge/mqtt/last-will";
 import "#firmware-bridge/mqtt/switch";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { ActuatorDocument } from "#office/control/schemas";
-import { announceZigbee, ZIGBEE_MODELS, zigbeeId } from "../../support/fakes/zigbee.ts";
+import { announceZigbee, TUYA_PLUG, ZIGBEE_MODELS, zigbeeId } from "../../support/fakes/zigbee.ts";
 import { TimedZigbeePlug } from "../../support/fakes/zigbee-devices.ts";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 
@@ -27,7 +27,7 @@ export async function heatedByZigbee(context: TestContext, options: Options = {}
   const { broker, world } = office;
   broker.wills.version = mqtt;
   const plug = new TimedZigbeePlug(broker, TOPIC, world.scheduler);
-  announceZigbee(broker, 1, "plug", ZIGBEE_MODELS[model]);
+  announceZigbee(broker, 1, "plug", model === "plug" ? ZIGBEE_MODELS.plug : TUYA_PLUG);
 
   const lab = await office.add("lab-0", "lab");
   const pis: MemoryPi[] = [];

@@ -47,23 +47,24 @@ export const ZIGBEE_MODELS = {
     "sensor/energy": measuring("energy", "kWh"),
     "sensor/temperature": measuring("temperature", "°C"),
   },
-  /** A Tuya TS011F, which has a timer and a power-on state. */
-  tuyaPlug: {
-    "switch/switch": { command_topic: "@/set", value_template: STATE },
-    "number/countdown": {
-      command_topic: "@/set/countdown",
-      min: 0,
-      max: 43_200,
-      unit_of_measurement: "s",
-    },
-    "select/power_outage_memory": {
-      command_topic: "@/set/power_outage_memory",
-      entity_category: "config",
-      options: ["on", "off", "restore"],
-    },
-  },
   lamp: { "light/light": { command_topic: "@/set", value_template: undefined } },
 } satisfies Readonly<Record<string, Entities>>;
+
+/** A Tuya TS011F, which has a timer and a power-on state. */
+export const TUYA_PLUG = {
+  "switch/switch": { command_topic: "@/set", value_template: STATE },
+  "number/countdown": {
+    command_topic: "@/set/countdown",
+    min: 0,
+    max: 43_200,
+    unit_of_measurement: "s",
+  },
+  "select/power_outage_memory": {
+    command_topic: "@/set/power_outage_memory",
+    entity_category: "config",
+    options: ["on", "off", "restore"],
+  },
+} satisfies Entities;
 
 export const zigbeeAddress = (number: number) => `0x00124b${String(number).padStart(10, "0")}`;
 export const zigbeeId = (number: number) => `zigbee2mqtt_${zigbeeAddress(number)}`;
