@@ -95,6 +95,30 @@ test("a heater on a plug without a timer needs its own cut-off", { skip }, async
     assert.equal((await hall.cli(...words, "--has-cut-off")).code, 0);
   });
 
+  await context.test("replacing a heater that has a timer", async () => {
+    const run = async (line: string) => await hall.cli(...line.split(" "));
+    for (const id of ["one", "two"]) {
+      const timed = {
+        on_url: `http://127.0.0.1/${id}?for={seconds}`,
+        off_url: `http://127.0.0.1/${id}`,
+      };
+      const heater = { platform: "http", name: id, kind: "heating", ...timed };
+      assert.equal(await hall.write("PUT", `/v1/devices/${id}`, heater), 201);
+      const plain = { platform: "mqtt", name: `new-${id}`, kind: "switch", topic: id };
+      assert.equal(await hall.write("PUT", `/v1/devices/new-${id}`, plain), 201);
+    }
+    assert.match((await run("devices replace one new-one")).stderr, /--has-cut-off/);
+    assert.equal((await run("devices replace one new-one --has-cut-off")).code, 0);
+
+    await page.goto(`${hall.api}/#/devices/two?successor=new-two`);
+    const replace = page.getByRole("dialog").getByRole("button", { name: "Replace device" });
+    await replace.click();
+    await assertAsks("replace");
+    await statement.check();
+    await replace.click();
+    await page.getByRole("heading", { name: "new-two", exact: true }).first().waitFor();
+  });
+
   await context.test("the form for a new switch, until its URL sets a timer", async () => {
     await page.goto(`${hall.api}/#/devices`);
     for (const name of ["Add a device", "Plug or relay", "HTTP switch"]) {

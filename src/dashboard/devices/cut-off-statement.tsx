@@ -16,8 +16,10 @@ export function useBrokerPlace(office: LiveOffice): BrokerPlace {
   return locateBroker(url, [...office.nodes.values()]);
 }
 
-/** Returns the part of a request that holds the statement from a submitted form. */
-export function statementIn(fields: Fields): { readonly has_cut_off?: true } {
+/** The part of a request that holds the statement. */
+export type Statement = { readonly has_cut_off?: true };
+
+export function statementIn(fields: Fields): Statement {
   return "has_cut_off" in fields ? { has_cut_off: true } : {};
 }
 

@@ -8,12 +8,14 @@ import type { DependentDocument } from "#office/references/schemas";
 import { withQuery } from "../browser/address.ts";
 import { addDeviceHref, deviceHref } from "../browser/route.ts";
 import { trueFirst } from "../browser/sorting.ts";
+import { failure } from "../connection/requests.ts";
 import { useRead } from "../connection/use-read.ts";
 import { Dependents, dependentsPath, isChecking } from "../forms/dependents.tsx";
-import { Choice, FormDialog } from "../forms/forms.tsx";
+import { Choice, type Fields, FormDialog } from "../forms/forms.tsx";
 import type { Option } from "../parts/controls.tsx";
 import { compareNames, roomName } from "../texts/format.ts";
 import { useTexts } from "../texts/locale.ts";
+import { CutOffStatement, statementIn } from "./cut-off-statement.tsx";
 import { LeakWarning } from "./leak-warning.tsx";
 import { replaceDevice } from "./replacement.ts";
 
@@ -38,13 +40,23 @@ export function ReplaceDevice({ device, devices, proposed, close }: Props) {
     { isPaused: successor === undefined },
   );
 
+  // The Pi decides whether the successor of a heater needs the statement.
+  const [unguarded, setUnguarded] = useState<string>();
+  const submit = async (fields: Fields) => {
+    const result = await replaceDevice(id, chosen, statementIn(fields));
+    if (result.ok || result.codes?.code !== "heater-needs-cut-off") return result;
+
+    setUnguarded(chosen);
+    return failure(t("replace.confirmCutOff", { next: successor?.name ?? "" }));
+  };
+
   const names = { name, next: successor?.name ?? "", room: roomName(room) };
   return (
     <FormDialog
       title={t("replace.title", { name })}
       button={t("replace.open")}
       isDisabled={successor === undefined || isChecking(dependents)}
-      submit={() => replaceDevice(id, chosen)}
+      submit={submit}
       onSuccess={() => location.assign(deviceHref(chosen))}
       close={close}
     >
@@ -65,6 +77,7 @@ export function ReplaceDevice({ device, devices, proposed, close }: Props) {
           <Dependents read={dependents} />
           <p class="muted">{t("replace.removes", names)}</p>
           <LeakWarning id={id} />
+          {unguarded === chosen && <CutOffStatement />}
         </>
       )}
     </FormDialog>

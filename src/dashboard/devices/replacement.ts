@@ -4,10 +4,16 @@
 import { useQuery, withQuery } from "../browser/address.ts";
 import { deviceHref } from "../browser/route.ts";
 import { send, type WriteResult } from "../connection/requests.ts";
+import type { Statement } from "./cut-off-statement.tsx";
 
 /** Removes a device, and hands its rules and its role to its successor. */
-export function replaceDevice(id: string, successor: string): Promise<WriteResult> {
-  return send("DELETE", `/v1/devices/${id}?successor=${successor}`);
+export function replaceDevice(
+  id: string,
+  successor: string,
+  statement: Statement = {},
+): Promise<WriteResult> {
+  const cutOff = statement.has_cut_off ? "&has_cut_off=yes" : "";
+  return send("DELETE", `/v1/devices/${id}?successor=${successor}${cutOff}`);
 }
 
 /** Returns a link to the dialog that replaces a device, with this successor selected. */

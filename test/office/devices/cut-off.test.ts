@@ -53,6 +53,9 @@ test("a plug without a timer only replaces one with a timer after the statement"
   await lab.call("PUT /v1/devices/next", { ...URLS, name: "New", kind: "switch" });
   await assert.rejects(lab.call("DELETE /v1/devices/old?successor=next"), REFUSED);
 
-  await lab.call("PATCH /v1/devices/next", { kind: "heating", has_cut_off: true });
-  await lab.call("DELETE /v1/devices/old?successor=next");
+  await lab.call("DELETE /v1/devices/old?successor=next&has_cut_off=yes");
+  assert.equal(
+    (await lab.call<DeviceDetailsDocument>("GET /v1/devices/next")).may_keep_heating,
+    true,
+  );
 });
