@@ -81,9 +81,9 @@ test("the home page shows each of ten failures at a glance, and only while it la
   await first.change([
     calendarTable.change({ room: "room-1" }, `https://${UNUSED_ADDRESS}/room.ics`),
   ]);
-  await expectFailure("calendar", "Bookings for Room 1 may be out of date");
+  await expectFailure("calendar", "Bookings for Room 1 may be missing");
   await first.change([calendarTable.change({ room: "room-1" }, undefined)]);
-  await expectRecovery("Bookings for Room 1 may be out of date");
+  await expectRecovery("Bookings for Room 1 may be missing");
 
   await first.setOffice({ mqtt: { url: `mqtt://${first.address}:1883` } });
   const zigbee = { platform: "mqtt_sensor", name: "Motion", id: "broker", discovery_id: "motion" };

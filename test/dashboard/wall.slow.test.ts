@@ -234,7 +234,7 @@ const SIGNS = {
   "only-calendar": /^Booked until \w{3} 12:00 Bookings 10:00–\w{3} 12:00 /,
   "only-motion": /^Free Air 21.5 °C \d+ ppm/,
   "sensor-offline": /^Unknown Sensor offline Bookings No more bookings today Nearest [^°]*$/,
-  "calendar-offline": /^Unknown Bookings unknown Bookings The calendar may be out of date/,
+  "calendar-offline": /^Unknown Bookings unknown Bookings Some bookings may be missing/,
   cupboard: /^Unknown This room has no motion sensor and no calendar/,
   nowhere: /^Unknown There's no room called “nowhere”/,
 };

@@ -1,6 +1,8 @@
 // The Network page. It lists the hosts on the office network, along with the subnets and reporters
 // through which they were found.
 
+import { useShared } from "../browser/shared.ts";
+import { ownDevice } from "../people/own-device.ts";
 import "./network.css";
 import { useMemo, useState } from "preact/hooks";
 import type { HostDocument } from "#office/network/schemas";
@@ -39,9 +41,16 @@ export function NetworkView({ office }: { readonly office: LiveOffice }) {
   const isHidden = useHidesPeople();
   const isSearching = useQuery().has("q");
   const [opened, setOpened] = useState<{ readonly mac: string; readonly action: HostAction }>();
-  const hosts = useMemo(() => sortedHosts(office.network.values()), [office.network]);
+  const lookup = useShared(ownDevice);
+  const own = lookup?.ok ? lookup.document : undefined;
+  // All visitors get the same live list, so it doesn't name the owner of this phone or laptop.
+  const hosts = useMemo(() => {
+    const withOwner = (host: HostDocument) =>
+      own?.person && own.mac === host.mac ? { ...host, person: own.person } : host;
+    return sortedHosts(office.network.values()).map(withOwner);
+  }, [office.network, own]);
   const subnets = [...office.subnets.values()];
-  const openedHost = opened && office.network.get(opened.mac);
+  const openedHost = opened && hosts.find(({ mac }) => mac === opened.mac);
 
   const menu: Column<HostDocument> = {
     key: "actions",

@@ -9,7 +9,7 @@ import { TokenBucket } from "#base/token-bucket";
 import { orRefuse, Refused } from "#feature/operation";
 import type { NodeContext } from "#mesh/node-context";
 import { requestedNames } from "../network/owners.ts";
-import { requestTable } from "../network/tables.ts";
+import { phoneTable, requestTable } from "../network/tables.ts";
 import { phonesOf } from "./phones.ts";
 
 /** Anyone can make up MAC addresses, so beyond this limit new requests replace the oldest. */
@@ -24,7 +24,12 @@ export class NameRequests implements Service {
   constructor(private readonly context: NodeContext) {}
 
   start(): void {
-    this.context.mesh.every(MINUTE_MS, () => this.deleteOld());
+    const { mesh, timers } = this.context;
+    mesh.every(MINUTE_MS, () => this.deleteOld());
+    // A granted request must go at once, or it would be open again if its phone were removed.
+    mesh.onEntries((entries) => {
+      if (entries.some(({ key }) => phoneTable.has(key))) timers.set(0, () => this.deleteOld());
+    });
   }
 
   /** Records a request. Throws `Refused` for an unknown person, or after too many requests. */

@@ -43,7 +43,7 @@ test("a booking in an unknown time zone makes its room unknown around that time"
   assert.equal(await stateAt(45), "free");
   assert.match(
     await ask("When is the lab booked?"),
-    /may be out of date/,
+    /bookings may be missing/,
     "the meeting could begin later today",
   );
   assert.equal(freeUntil((await shown()) ?? assert.fail()), "2026-01-11T22:00:00.000Z");

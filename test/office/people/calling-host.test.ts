@@ -80,3 +80,18 @@ test("a cookie with a wrong code reveals nothing, and guesses are limited", asyn
   for (let guess = 0; guess < 30; guess++) await former("Rui", "00000000");
   assert.equal(await former("Rui", CODE), undefined);
 });
+
+test("a granted request isn't open again after its phone is removed", async (context) => {
+  const { office, near } = await twoSubnets(context);
+  const phone = { ip: IP };
+  const readRequest = async () =>
+    (await near.call<CallerDocument>("GET /v1/me", undefined, phone)).requested_for;
+  await near.change([phoneChange(macOf(2), "Ana")]);
+  await near.call("POST /v1/me/request", { person: "Ana" }, phone);
+  assert.equal(await readRequest(), "Ana");
+
+  await near.change([phoneChange(ANA, "Ana")]);
+  await office.memory.run(SECOND_MS);
+  await near.call("DELETE /v1/me", undefined, phone);
+  assert.equal(await readRequest(), undefined);
+});

@@ -99,7 +99,7 @@ export const SAMPLES: readonly Sample[] = [
   [PROBES, /None of the labels \(DS18B20-1.Temperature, DS18B20-2/],
   ['{"DS18B20":{"Temperature":4},"SHT3X":{"Temperature":null}}', /several temperature values/],
   [PROBES, /no field called "air"/, { field: "air" }],
-  [RENUMBERED, /no field called "0000048EC41A/, { field: "0000048EC41A.Temperature" }],
+  [RENUMBERED, /no probe with the Id "0000048EC41A"/, { field: "0000048EC41A.Temperature" }],
   [RENUMBERED, /None of the labels \(0000048EC42B.Temperature, 0000048EC43C/],
   ['{"tC":21.5,"tF":40}', /several temperature values/],
   ["Outside: temp=3 hum=80", /None of the labels/],
