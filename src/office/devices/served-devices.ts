@@ -18,15 +18,16 @@ import { absentNodes, nextAbsenceInMs, offlineNodes } from "../nodes/contact.ts"
 import { isNews, recordOfFault } from "../nodes/fault-record.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { nodeRoom } from "../nodes/node-views.ts";
+import { settingsFeature } from "../settings/feature.ts";
 import {
   DEVICE_SOURCES,
   type Device,
   hearingPis,
   listeningPis,
   officeDevices,
-  reachOf,
   reportingPis,
 } from "./devices.ts";
+import { needsLan } from "./lan-devices.ts";
 import { blockedDevices } from "./resource-conflicts.ts";
 import {
   deviceProblemTable,
@@ -162,7 +163,7 @@ export class Devices implements Service {
    * Recomputes the devices that this Pi serves if they may have changed, and tells the listeners.
    */
   poll(): void {
-    const { replica, self, clock } = this.context;
+    const { replica, self, clock, use } = this.context;
     const devices = officeDevices(replica);
     const pis = this.workingPis();
     const offline = offlineNodes(replica, self, clock.monotonicMs());
@@ -174,19 +175,23 @@ export class Devices implements Service {
       assignments: assignmentMarker(replica),
       offline: offline.join(),
       hasLeft: this.hasLeft,
+      brokerUrl: use(settingsFeature).now.mqtt.url,
     };
 
     const hasChanged = (part: keyof typeof basis) => basis[part] !== this.basis[part];
     // After some changes, the listeners must be told even if this Pi keeps the same devices.
     const mustNotify = (["devices", "passwords", "working", "hasLeft"] as const).some(hasChanged);
-    if (!mustNotify && !hasChanged("assignments") && !hasChanged("offline")) return;
+    const mayReassign = (["assignments", "offline", "brokerUrl"] as const).some(hasChanged);
+    if (!mustNotify && !mayReassign) return;
 
     if (hasChanged("edits") || hasChanged("working")) this.changedMs = clock.monotonicMs();
     this.basis = basis;
     this.working = pis;
 
     const before = this.assigned;
-    const reachable = [...devices.values()].filter((device) => !basis.hasLeft || !needsLan(device));
+    const reachable = [...devices.values()].filter(
+      (device) => !basis.hasLeft || !needsLan(device, basis.brokerUrl),
+    );
     // Not all of a device's Pis have to listen. For an MQTT sensor that sends often, the others
     // only step in while the first is offline.
     this.assigned = reachable.filter((device) =>
@@ -264,9 +269,4 @@ export class Devices implements Service {
     const roomFault = hasNoRoom ? fault("device-without-room") : undefined;
     return role === "sensor" ? (driverFault ?? roomFault) : (roomFault ?? driverFault);
   }
-}
-
-function needsLan(device: Device): boolean {
-  const reach = reachOf(device);
-  return reach === "network" || reach === "broker";
 }

@@ -82,7 +82,7 @@ export class OfficeNetworks implements Service {
   }
 
   faults(): readonly Fault[] {
-    return this.isAway() ? [fault("outside-office")] : [];
+    return this.isAway() || this.hasLeft() ? [fault("outside-office")] : [];
   }
 
   /** Calls `listener` when a node that is not installed enters or leaves an office network. */

@@ -157,6 +157,33 @@ test("an office on one laptop leaves its plug's and its broker's addresses alone
   assert.deepEqual(await findContacts(), { plug: true, broker: true, integrations: true });
 });
 
+test("a laptop without a network says so, and keeps using what runs on itself", async (t) => {
+  const office = new ScanningOffice(t);
+  const { memory } = office;
+  const lan = office.addLan(OFFICE);
+  const laptop = await memory.add("laptop", "laptop");
+  laptop.machine.join(lan, LAPTOP_MAC, addressIn(lan, 50));
+  const plug = memory.addPlug("127.0.0.1", "tasmota");
+  const fan = { platform: "tasmota", name: "Fan", kind: "ventilation", address: "127.0.0.1" };
+  await laptop.call("PUT /v1/devices/fan", fan);
+  await laptop.setOffice({ mqtt: { url: "mqtt://localhost" } });
+  const board = { id: "board", name: "Board", platform: "mqtt_sensor", topic: "lab/board" };
+  await laptop.addDevices({ sensors: [board] });
+  await memory.run(10 * SECOND_MS);
+
+  laptop.machine.leave();
+  await memory.run(10 * SECOND_MS);
+  plug.requests.length = 0;
+  await memory.run(2 * MINUTE_MS);
+  assert.notEqual(plug.requests.length, 0);
+  assert.notEqual(memory.broker.clients.length, 0);
+  assert.ok(laptop.context.faults().some(({ type }) => type === "outside-office"));
+
+  await laptop.setOffice({ mqtt: { url: `mqtt://${addressIn(lan, 9)}` } });
+  await memory.run(10 * SECOND_MS);
+  assert.equal(memory.broker.clients.length, 0);
+});
+
 test("the office network follows an installed Pi to a new router, and the old one is forgotten", async (t) => {
   const { office, pi, laptop } = await officeWithLaptop(t);
   const next = office.addLan("192.168.1.0/24");

@@ -64,7 +64,15 @@ export class SavedPi extends NodeProcess {
   }
 
   override start(config = this.prepare()): void {
-    const args = [this.program, "up", "--config", config];
+    // A saved folder remembers the network on which it was written, and this machine may be on another.
+    const isCurrent = this.program === inRepository("bin/watercooler.js");
+    const args = [
+      this.program,
+      "up",
+      "--config",
+      config,
+      ...(isCurrent ? ["--trust-network"] : []),
+    ];
     const env = this.environment();
     this.watch(spawn(process.execPath, args, { env, stdio: ["ignore", "ignore", "pipe"] }));
   }

@@ -16,6 +16,7 @@ import {
   toDiscoveredDevice,
   UNREACHED_BROKER,
 } from "../../devices/discovered-devices.ts";
+import { isOnOwnMachine } from "../../devices/lan-devices.ts";
 import type { Devices } from "../../devices/served-devices.ts";
 import { discoveredTable } from "../../devices/tables.ts";
 import { settingsFeature } from "../../settings/feature.ts";
@@ -99,7 +100,8 @@ export class BrokerDiscovery {
     const { self, hash, replica, use } = this.devices.context;
     const { url, discovery } = use(settingsFeature).now.mqtt;
     // An empty broker URL or discovery prefix turns discovery off.
-    if (url === "" || discovery === "" || this.devices.hasLeftOffice) return false;
+    if (url === "" || discovery === "") return false;
+    if (this.devices.hasLeftOffice && !isOnOwnMachine(url)) return false;
 
     // Rendezvous hashing puts the Pis in an order that all of them agree on.
     const pis = rendezvous("broker", [...this.devices.workingPis()], hash).slice(0, PIS_MAX);
