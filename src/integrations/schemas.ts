@@ -21,6 +21,10 @@ export const integrationSchema = v.object({
   system: v.picklist(["chat", "notifications", "mqtt", "influx", "heartbeat"]),
   name: v.string(),
   detail: v.string(),
+  paused: v.pipe(
+    v.exactOptional(v.literal(true)),
+    v.description("Set while the heartbeat pauses because a critical alert has reached no one."),
+  ),
   connections: v.pipe(
     v.optional(
       v.array(

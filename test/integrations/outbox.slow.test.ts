@@ -6,6 +6,7 @@ import { createTransport } from "nodemailer";
 import { MINUTE_MS } from "#base/time/time";
 import { create, type HeartbeatContext } from "#integrations/heartbeat/heartbeat";
 import { AlertText } from "#integrations/notifications/alert-text";
+import type { IntegrationDocument } from "#integrations/schemas";
 import { URL_INTEGRATIONS } from "#integrations/start";
 import { until } from "../support/until.ts";
 import { officeOf } from "./alert-office.ts";
@@ -222,6 +223,8 @@ test("the heartbeat pauses during a leak in an office without destinations", asy
 
   await office.report(true);
   assert.equal(await isBeating(), false);
+  const integrations = await office.pi.call<IntegrationDocument[]>("GET /v1/integrations");
+  assert.equal(integrations.find(({ system }) => system === "heartbeat")?.paused, true);
 
   await office.report(false);
   await office.after(8);

@@ -25,9 +25,10 @@ export function ConnectionStatus({ system }: { readonly system: string }) {
   );
 }
 
-function StatusLine({ name, connections = [] }: IntegrationDocument) {
+function StatusLine({ name, paused, connections = [] }: IntegrationDocument) {
   const t = useTexts("settings");
   const { language } = useLocale().settings;
+  if (paused) return <p class="tone-warning">{t("connection.paused")}</p>;
 
   const connected = connections
     .filter(({ error }) => error === null)

@@ -85,7 +85,8 @@ class Heartbeat implements Integration {
 
   state(): IntegrationDocument {
     const detail = this.attempts.describe(this.describeWork());
-    return { system: "heartbeat", name: this.host, detail };
+    const isPaused = this.context.dispatcher.hasUndeliveredAlarm();
+    return { system: "heartbeat", name: this.host, detail, ...(isPaused && { paused: true }) };
   }
 
   private describeWork(): string {

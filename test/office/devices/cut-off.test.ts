@@ -9,7 +9,7 @@ import { MemoryOffice } from "../../support/memory-office.ts";
 const URLS = { platform: "http", on_url: "http://192.0.2.9/on", off_url: "http://192.0.2.9/off" };
 const ZIGBEE = { platform: "mqtt_switch", discovery_id: zigbeeId(1), entity: "switch" };
 const HEATER = { name: "Heater", kind: "heating" };
-const REFUSED = /would keep heating/;
+const REFUSED = /might keep heating/;
 
 const addLab = (context: TestContext) => new MemoryOffice(context).add("lab-0", "lab");
 

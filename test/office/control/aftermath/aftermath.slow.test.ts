@@ -25,7 +25,7 @@ test("during a partition, a Pi leaves its heater to the side that knows the temp
 
   const heal = heated.cutOff(third);
   await heated.run(5 * MINUTE_MS);
-  // Only the last plug is switched off first. It has no timer, so it would keep heating if the
+  // Only the last plug is switched off first. It has no timer, so it might keep heating if the
   // thermometer's Pi had really died.
   assert.deepEqual(changes(), ["on", "on", "on", "on,off,on"]);
   assert.deepEqual(manual(), []);
