@@ -1,7 +1,13 @@
 // Node.js loads this file before a `SavedPi`'s program. It moves the wall clock by CLOCK_OFFSET_MS.
-// After the signal SIGUSR2, both clocks and all new timers run faster.
+// After the signal SIGUSR2, both clocks and all new timers run faster. While the Pi waits for a plug
+// or a webhook, they run at their normal speed, so that a busy machine can still answer in time.
+
+import { subscribe } from "node:diagnostics_channel";
 
 const FAST_SPEED = 10;
+const TICK_MS = 10;
+/** How often a timer looks at the faster clock. */
+const CHECK_MS = 50;
 
 const offsetMs = Number(process.env.CLOCK_OFFSET_MS);
 const real = {
@@ -9,18 +15,33 @@ const real = {
   monotonicMs: performance.now.bind(performance),
   setTimeout: globalThis.setTimeout,
 };
-let fastSinceMs;
+let gainedMs = 0;
 
-function gainedMs() {
-  if (fastSinceMs === undefined) return 0;
-  return (real.monotonicMs() - fastSinceMs) * (FAST_SPEED - 1);
+Date.now = () => real.wallMs() + offsetMs + gainedMs;
+performance.now = () => real.monotonicMs() + gainedMs;
+
+const openRequests = new Set();
+subscribe("undici:request:create", ({ request }) => openRequests.add(request));
+subscribe("undici:request:trailers", ({ request }) => openRequests.delete(request));
+subscribe("undici:request:error", ({ request }) => openRequests.delete(request));
+
+/** Sets a timer that fires once the faster clock has advanced by `afterMs`. */
+function setFastTimeout(run, afterMs = 0, ...args) {
+  let startMs = performance.now();
+  const check = () => (performance.now() - startMs >= afterMs ? run(...args) : checkAgain());
+  const timer = real.setTimeout(check, Math.min(afterMs, CHECK_MS));
+  const checkAgain = timer.refresh.bind(timer);
+
+  timer.refresh = () => {
+    startMs = performance.now();
+    return checkAgain();
+  };
+  return timer;
 }
 
-Date.now = () => real.wallMs() + offsetMs + Math.floor(gainedMs());
-performance.now = () => real.monotonicMs() + gainedMs();
-
 process.once("SIGUSR2", () => {
-  fastSinceMs = real.monotonicMs();
-  globalThis.setTimeout = (run, afterMs = 0, ...args) =>
-    real.setTimeout(run, afterMs / FAST_SPEED, ...args);
+  globalThis.setTimeout = setFastTimeout;
+  setInterval(() => {
+    if (openRequests.size === 0) gainedMs += TICK_MS * (FAST_SPEED - 1);
+  }, TICK_MS).unref();
 });
