@@ -8,10 +8,11 @@ import { CLOCK_SET_S, MINUTE_MS, SECOND_MS, WALL_MS_MAX } from "#base/time/time"
 import type { NodeContext } from "#mesh/node-context";
 import { compareDots } from "#mesh/protocol/replica/entry";
 import type { HeldEntry } from "#mesh/protocol/replica/origin-state";
+import { ofTables } from "#mesh/tables/cached";
 import { ONLY } from "#mesh/tables/keys";
 import { silentNodes } from "./contact.ts";
 import { nodeName } from "./node-views.ts";
-import { faultsTable } from "./tables.ts";
+import { faultsTable, nodeTable } from "./tables.ts";
 
 /** A larger difference between clocks is a fault. It exceeds the error of `estimateOffsets`. */
 const DIFFERENCE_MS_MAX = 10 * MINUTE_MS;
@@ -60,19 +61,25 @@ export function officeWallMs(context: ClockContext, tie?: Tie): Millis {
   return agreedWallMs(ownMs, others, tie);
 }
 
+const countPis = ofTables([nodeTable], (replica) => nodeTable.rows(replica).length);
+
 /** The office's time for schedules, bookings and targets. It is cached, and so cheap to read. */
 export class OfficeTime {
-  /** When the clocks were last compared, and how far the office was ahead of this Pi. */
-  private compared = { atMs: -Infinity, aheadMs: 0 };
+  /** When the clocks were last compared, among how many Pis, and how far the office was ahead. */
+  private compared = { atMs: -Infinity, piCount: 0, aheadMs: 0 };
 
   constructor(private readonly context: ClockContext) {}
 
   /** Returns the office's time. In a tie the later clock wins, as a power cut sets clocks back. */
   nowMs(): Millis {
-    const { clock } = this.context;
+    const { clock, replica } = this.context;
     const wallMs = clock.wallMs();
-    if (Math.abs(wallMs - this.compared.atMs) > COMPARE_MS) {
-      this.compared = { atMs: wallMs, aheadMs: officeWallMs(this.context, "later") - wallMs };
+    // A Pi that has just met the others must not go on with the time that it had while alone.
+    const piCount = countPis(replica);
+    const isOld = Math.abs(wallMs - this.compared.atMs) > COMPARE_MS;
+    if (isOld || piCount !== this.compared.piCount) {
+      const aheadMs = officeWallMs(this.context, "later") - wallMs;
+      this.compared = { atMs: wallMs, piCount, aheadMs };
     }
     return wallMs + this.compared.aheadMs;
   }
