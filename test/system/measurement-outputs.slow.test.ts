@@ -280,7 +280,9 @@ test("no output combines two devices, or shows a key instead of a name", {
   await context.test("an odd name and unit are only text, also on an open page", async () => {
     await page.goto(`${hall.api}/#/`);
     await card(page, "Copy").waitFor();
-    await lab.setOffice({ measurements: { [KEY]: { name: ODD_NAME, unit: ODD_UNIT } } });
+    await lab.setOffice({
+      measurements: { [KEY]: { name: ODD_NAME, unit: ODD_UNIT, relabel_from: UNIT } },
+    });
     await card(page, "Copy").getByText(`Small printer · ${ODD_NAME}`).waitFor();
     await card(page, "Copy").getByText(`91 ${ODD_UNIT}`).waitFor();
 

@@ -80,7 +80,6 @@ export function DeviceForm({ office, id, settings, room }: Props) {
   const { confirmMove, moveDialog } = useConfirmMove();
   const { askHardware, hardwareDialog } = useAskHardware();
   const finishAdding = useFinishAdding();
-  const broker = useBrokerPlace(office);
 
   // The stored settings that the edits are based on. They stop following the Pi's changes at the
   // first edit, so that saving can detect a conflict with someone else's change.
@@ -91,6 +90,7 @@ export function DeviceForm({ office, id, settings, room }: Props) {
 
   const values: Values = { ...baseSettings, password: settings.password, ...edits };
   const platform = platforms.find(({ name }) => name === values.platform);
+  const broker = useBrokerPlace(office, platform?.fail_safe);
   if (platform === undefined) return <ReadStatus read={read} what="platforms" />;
 
   const schema = platform.settings;

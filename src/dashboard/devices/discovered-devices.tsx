@@ -289,11 +289,11 @@ function KindChoice({ office, settings }: Pick<AddFormProps, "office" | "setting
   const tCommon = useTexts("common");
   const t = useTexts("devices");
   const [chosen, setChosen] = useState("");
-  const broker = useBrokerPlace(office);
   const read = useRead<PlatformDocument[]>("/v1/platforms", { everyMs: MINUTE_MS });
   const platforms = read.data ?? [];
 
   const failSafe = platforms.find(({ name }) => name === settings.platform)?.fail_safe;
+  const broker = useBrokerPlace(office, failSafe);
   const kinds = ACTUATOR_KINDS.map(
     (kind) => [kind, kind === "switch" ? t("otherKind") : tCommon(`actuators.${kind}`)] as const,
   );
