@@ -75,9 +75,10 @@ test("a visitor finds one of 1,000 hosts on a phone, and sees it go offline", {
     /Scanned by kitchen-pi.*power and network connections for hall-pi/,
   );
   await waitForText(
-    tableRow(page, "Ana"),
-    /Unknown: no Pi is online.*10\.0\.0\.3.*private address/,
+    tableRow(page, host(3).mac),
+    /Unnamed.*Unknown: no Pi is online.*10\.0\.0\.3.*private address/,
   );
+  assert.equal(await tableRow(page, "Ana").count(), 0);
   assert.doesNotMatch(`${await tableRow(page, "Router").textContent()}`, /shares its address/);
   assert.deepEqual(await accessibilityIssues(page), []);
   assert.equal(await page.evaluate("document.documentElement.scrollWidth"), PHONE.width);
