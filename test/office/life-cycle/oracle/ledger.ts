@@ -15,7 +15,7 @@ export function parseRemoval(request: string): {
   successor?: string | undefined;
 } {
   const [, id, successor] =
-    /^DELETE \/v1\/devices\/([^?]+)(?:\?successor=(.+))?$/.exec(request) ?? [];
+    /^DELETE \/v1\/devices\/([^?]+)(?:\?successor=([^&]+).*)?$/.exec(request) ?? [];
   return { id, successor };
 }
 
