@@ -257,6 +257,8 @@ test("the forms of other devices store what was typed, and show a conflict at it
       await (isChoice ? field(name).selectOption(text) : field(name).fill(text));
     }
     for (const [index, position] of pins.entries()) await pin(position).nth(index).check();
+    // Nothing would switch an infrared heater off without a Pi.
+    if (choice === "Infrared") await page.getByRole("checkbox", { name: /or cut-off/ }).check();
     await press("Save");
   };
 
