@@ -3,19 +3,24 @@
 //
 //   const office = await GuideOffice.start();        // call `remove` at the end
 //   const tab = await office.open("/#/settings");
-//   await tab.signIn();                              // as Nora
+//   await tab.signIn();                              // as Nora, which leads to HTTPS_URL
 //   await office.kill(await tab.servingPi());        // or unplug, plugIn, startAgain, addPi
 //   await office.sendNews(tab);
 
 import assert from "node:assert/strict";
-import { type ChildProcess, spawn, spawnSync } from "node:child_process";
+import {
+  type ChildProcess,
+  type ChildProcessWithoutNullStreams,
+  spawn,
+  spawnSync,
+} from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import type { Browser, BrowserContext, Page } from "playwright-core";
 import type { NodeDocument } from "#office/nodes/schemas";
 import type { SelfDocument } from "#office/status/schemas";
 import { CHROMIUM, launch, skip as noBrowser } from "../dashboard/chromium.ts";
-import { sendPassword, signedIn, signIn } from "../dashboard/sign-in.ts";
+import { sendPassword, signedIn, signIn, WARNING_ACCEPTED } from "../dashboard/sign-in.ts";
 import { BOX } from "./devices.ts";
 import { Host, ip, Lan, lanMissing, SWITCH } from "./lan.ts";
 import { Device } from "./lan-devices.ts";
@@ -23,7 +28,7 @@ import { underLoad, until, WAIT_MS_MAX } from "./until.ts";
 
 export const OFFICE_URL = "http://watercooler.local";
 export const NORA = { name: "Nora", password: "gravel otter plum sonnet kiosk" };
-const LAPTOP_ADDRESS = "10.77.0.51";
+export const LAPTOP_ADDRESS = "10.77.0.51";
 const AVAHI = "/usr/sbin/avahi-daemon";
 
 /** The reason why the guide's office can't be built on this machine, or false. */
@@ -46,7 +51,7 @@ export class Tab {
     return this.office.pis.find((pi) => pi.number === Number(number)) ?? assert.fail(name);
   }
 
-  /** Signs Nora in, in all tabs of this browser profile. */
+  /** Signs Nora in at `HTTPS_URL`, in all of this browser profile's tabs at that address. */
   signIn(): Promise<void> {
     return signIn(this.page, NORA.name, NORA.password);
   }
@@ -79,14 +84,23 @@ export class GuideOffice {
   readonly pis: Host[] = [];
   private readonly unplugged = new Set<Host>();
   private readonly daemons: ChildProcess[] = [];
-  private browser: Browser | undefined;
+  private readonly browsers: Browser[] = [];
   private news = 0;
+
+  /** Connects the laptop to a network without Pis. `start` builds the whole office. */
+  constructor() {
+    const { laptop } = this;
+    laptop.join("br0", [`${LAPTOP_ADDRESS}/24`]);
+    laptop.route("10.77.0.254");
+    ip("-n", laptop.space, "link", "set", "lo", "up");
+    this.startAvahi(laptop.space, "laptop");
+  }
 
   /** Installs the first Pi and adds two more. Each has measured a temperature. */
   static async start(): Promise<GuideOffice> {
     const office = new GuideOffice();
     try {
-      await office.startLaptop();
+      await office.launchBrowser(CHROMIUM);
       const first = await office.installFirstPi();
       const { code } = JSON.parse(first.cli("pis", "add", "--uses", "2", "--json").stdout);
       await Promise.all([office.addPi(code), office.addPi(code)]);
@@ -105,14 +119,15 @@ export class GuideOffice {
     return this.pis.filter((pi) => pi.isRunning && !this.unplugged.has(pi));
   }
 
-  /** Starts the first Pi. Nora opens the setup link that it prints, and chooses her password. */
+  /** Starts the first Pi. Nora opens its setup link, and chooses her password. */
   private async installFirstPi(): Promise<Host> {
     const pi = this.newMachine();
     this.pis.push(pi);
     await this.startAgain(pi);
     const { stdout } = pi.cli("status");
-    const [link = assert.fail(stdout)] = /http:\/\/\S+\/#setup=\S+/.exec(stdout) ?? [];
-    const tab = await this.open(link);
+    const [fragment = assert.fail(stdout)] = /#setup=\S+/.exec(stdout) ?? [];
+    // This is the link of an installed Pi. Any other node prints a link to localhost.
+    const tab = await this.open(`https://${pi.address}:8080/${fragment}`);
     await sendPassword(tab.page, NORA.name, NORA.password);
     await signedIn(tab.page);
     await tab.page.context().close();
@@ -120,8 +135,7 @@ export class GuideOffice {
   }
 
   /** Does on a new Pi what `install.sh --join CODE` does after it has installed the package. */
-  async addPi(code: string): Promise<Host> {
-    const pi = this.newMachine();
+  async addPi(code: string, pi = this.newMachine()): Promise<Host> {
     this.pis.push(pi);
     mkdirSync(pi.dataDir, { mode: 0o700 });
     writeFileSync(join(pi.dataDir, "join-code"), `${code}\n`, { mode: 0o600 });
@@ -144,7 +158,7 @@ export class GuideOffice {
   }
 
   /** A Pi with its system on the office's network. Watercooler does not run on it yet. */
-  private newMachine(): Host {
+  newMachine(): Host {
     const { lan } = this;
     const pi = new Host(lan.hosts.length, lan.office, undefined);
     lan.hosts.push(pi);
@@ -193,10 +207,10 @@ export class GuideOffice {
     await until("all Pis are in contact", () => this.working.every(sees));
   }
 
-  /** A browser profile with empty storage and an empty name cache. */
+  /** A browser profile with empty storage and an empty name cache, which shows no warnings. */
   async newProfile(): Promise<BrowserContext> {
-    assert.ok(this.browser);
-    const profile = await this.browser.newContext({ locale: "en-GB" });
+    const [browser = assert.fail("The laptop has no browser.")] = this.browsers;
+    const profile = await browser.newContext({ locale: "en-GB", ...WARNING_ACCEPTED });
     profile.setDefaultTimeout(underLoad(WAIT_MS_MAX));
     return profile;
   }
@@ -234,7 +248,12 @@ export class GuideOffice {
 
   /** Starts a Node.js script on the laptop. It ends with the office at the latest. */
   runOnLaptop(script: string): ChildProcess {
-    const child = spawn(this.entrance(this.laptop.space), [process.execPath, "-e", script]);
+    return this.startOnLaptop(process.execPath, "-e", script);
+  }
+
+  /** Starts any program on the laptop. It ends with the office at the latest. */
+  startOnLaptop(...command: readonly string[]): ChildProcessWithoutNullStreams {
+    const child = spawn(this.entrance(this.laptop.space), command);
     this.daemons.push(child);
     return child;
   }
@@ -247,21 +266,19 @@ export class GuideOffice {
   }
 
   async remove(): Promise<void> {
-    await this.browser?.close();
+    await Promise.all(this.browsers.map((browser) => browser.close()));
     for (const daemon of this.daemons) daemon.kill("SIGKILL");
     await this.lan.remove();
   }
 
-  private async startLaptop(): Promise<void> {
-    const { laptop, lan } = this;
-    laptop.join("br0", [`${LAPTOP_ADDRESS}/24`]);
-    laptop.route("10.77.0.254");
-    ip("-n", laptop.space, "link", "set", "lo", "up");
-    this.startAvahi(laptop.space, "laptop");
-    const program = join(lan.folder, "chromium");
-    const script = `#!/bin/sh\nexec ${this.entrance(laptop.space)} ${CHROMIUM} "$@"\n`;
+  /** Starts a browser on the laptop. Only `WHOLE_CHROMIUM` shows warnings about certificates. */
+  async launchBrowser(chromium: string): Promise<Browser> {
+    const program = join(this.lan.folder, basename(chromium));
+    const script = `#!/bin/sh\nexec ${this.entrance(this.laptop.space)} ${chromium} "$@"\n`;
     writeFileSync(program, script, { mode: 0o755 });
-    this.browser = await launch({ program });
+    const browser = await launch({ program });
+    this.browsers.push(browser);
+    return browser;
   }
 
   /** Gives a machine its own `/run` and no DNS server, and starts avahi on it. */

@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { CURL_LIMITS, type Host, ip, PREFIX, SWITCH } from "./lan.ts";
+import { CURL_LIMITS, type Host, HTTPS_URL, ip, PREFIX, SWITCH } from "./lan.ts";
 
 /** Connects a Pi to another segment, with a second interface, `seg0`. */
 export function plugIntoSegment(host: Host, segment: string, addresses: readonly string[]): void {
@@ -52,11 +52,26 @@ export class Device {
 
   /** Sends a request with curl. Returns the HTTP status, "000" without an answer, and the body. */
   request(method: string, url: string, body?: object, ...headers: readonly string[]) {
+    return this.curl(["-X", method, url], body, headers);
+  }
+
+  /** Like `request`, but encrypted, as an administrator's must be. See `Host.httpsOptions`. */
+  requestOverHttps(
+    pi: Host,
+    method: string,
+    path: string,
+    body?: object,
+    ...headers: readonly string[]
+  ) {
+    return this.curl([...pi.httpsOptions(), "-X", method, HTTPS_URL + path], body, headers);
+  }
+
+  private curl(target: readonly string[], body: object | undefined, headers: readonly string[]) {
     const json = body === undefined ? [] : ["content-type: application/json"];
     const args = [...json, ...headers].flatMap((header) => ["-H", header]);
     const data = body === undefined ? [] : ["-d", JSON.stringify(body)];
-    const command = ["curl", "-s", ...CURL_LIMITS, "-w", "\n%{http_code}", "-X", method];
-    const all = ["netns", "exec", this.space, ...command, ...args, ...data, url];
+    const command = ["curl", "-s", ...CURL_LIMITS, "-w", "\n%{http_code}"];
+    const all = ["netns", "exec", this.space, ...command, ...args, ...data, ...target];
     const { stdout } = spawnSync("ip", all, { encoding: "utf8" });
     const [text = "", status = ""] = stdout.split(/\n(?=\d+$)/);
     return { status, text };

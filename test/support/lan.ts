@@ -20,6 +20,8 @@ export const SWITCH = `${PREFIX}lan`;
 const CLI_MS_MAX = 60_000;
 /** The kernel accepts a connection at once, but on a busy machine the answer takes long. */
 export const CURL_LIMITS = ["--connect-timeout", "3", "--max-time", "20"];
+/** The address at which scripts send passwords, sessions and Administer tokens. */
+export const HTTPS_URL = "https://watercooler.local:8080";
 
 export const ip = (...args: string[]) =>
   execFileSync("ip", args, { stdio: ["ignore", "pipe", "ignore"] });
@@ -306,6 +308,29 @@ export class Host {
     const { status, text } = reply;
     if (!status.startsWith("2")) throw new HttpError(Number(status), `${method} ${path}: ${text}`);
     return text === "" ? (undefined as T) : JSON.parse(text);
+  }
+
+  /** Saves the office's certificate for `httpsOptions`, as soon as this Pi presents one. */
+  async saveCertificate(): Promise<void> {
+    const curl = ["curl", "-sk", ...CURL_LIMITS, "-o", "/dev/null", "-w", "%{certs}"];
+    const command = ["netns", "exec", this.name, ...curl, "https://127.0.0.1:8080/v1/health"];
+    await until(`pi-${this.number} has a certificate`, () => {
+      const { stdout } = spawnSync("ip", command, { encoding: "utf8" });
+      writeFileSync(this.certificatePath, stdout);
+      return stdout.includes("BEGIN CERTIFICATE");
+    });
+  }
+
+  /**
+   * Returns the options with which curl reaches this Pi at `HTTPS_URL`, and only accepts the
+   * office's certificate. Call `saveCertificate` on any Pi of the office first.
+   */
+  httpsOptions(address = this.address): readonly string[] {
+    return ["--cacert", this.certificatePath, "--connect-to", `::${address}:`];
+  }
+
+  private get certificatePath(): string {
+    return join(this.folder, "office-certificate.pem");
   }
 
   /** Without `at`, the request is root's. */
