@@ -76,3 +76,9 @@ export function splitListen(listen: string): { host: string; port: number } {
   const [, host = "", port = 0] = /^\[?(.*?)\]?:(\d+)$/.exec(listen) ?? [];
   return { host, port: Number(port) };
 }
+
+/** Tells at which of a machine's addresses a server that listens on `host` can be reached. */
+export function reachOf(host: string): "loopback" | "one-address" | "all-addresses" {
+  if (/^(?:127\.|::1$|localhost$)/.test(host)) return "loopback";
+  return host === "::" || host === "0.0.0.0" ? "all-addresses" : "one-address";
+}

@@ -22,6 +22,8 @@ import {
 } from "#base/settings/schema-values";
 import { PLACE_LENGTH_MAX } from "#base/text/room-name";
 
+export const OFFICE_NAME_DEFAULT = "watercooler";
+
 const PLACE_ALLOWED = `text of 1 to ${PLACE_LENGTH_MAX} characters`;
 const place = v.pipe(text(1), v.maxLength(PLACE_LENGTH_MAX, PLACE_ALLOWED));
 const floor = v.union([place, v.pipe(number, v.transform(String))], PLACE_ALLOWED);
@@ -117,7 +119,7 @@ const api = v.pipe(
     ),
     office_name: withDefault(
       officeHost,
-      "watercooler",
+      OFFICE_NAME_DEFAULT,
       "The host name that all Pis in the office share. With the default name, the " +
         'dashboard is at http://watercooler.local. Use `""` to turn the shared name off.',
     ),

@@ -5,7 +5,7 @@
 // publishes the earliest time at which it knows that its office existed.
 
 import { record, uint } from "#base/bytes/tlv";
-import { splitListen } from "#base/id";
+import { reachOf, splitListen } from "#base/id";
 import { machineAddresses } from "#base/network/listen";
 import { type Fault, fault } from "#base/problems/fault";
 import { problemSentence } from "#base/problems/sentence";
@@ -20,8 +20,6 @@ import { nodeTable } from "#office/nodes/tables";
 
 /** How often to update the office's age, and to check whether another machine uses its name. */
 const CHECK_MS = 5 * SECOND_MS;
-/** Matches the listening addresses that only this machine can reach. */
-const LOOPBACK = /^(?:127\.|::1$|localhost$)/;
 
 /**
  * The earliest time at which a Pi knows that the office existed, in Unix seconds. Each Pi writes
@@ -57,7 +55,7 @@ export class OfficeAddress implements OfficeHost, Service {
     this.startedS = nowS < CLOCK_SET_S ? Number.MAX_SAFE_INTEGER : nowS;
 
     // Answer mDNS queries for the name, unless other machines can't reach this dashboard anyway.
-    if (this.name !== "" && !LOOPBACK.test(this.listen)) context.discovery.answerFor(this);
+    if (this.name !== "" && reachOf(this.listen) !== "loopback") context.discovery.answerFor(this);
   }
 
   start(): void {

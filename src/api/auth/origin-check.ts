@@ -11,6 +11,9 @@ import type { OwnNames } from "../http/own-names.ts";
 /** No host has these addresses. Websites use them to evade a browser's protection of localhost. */
 const UNSPECIFIED_ADDRESSES = ["0.0.0.0", "::"];
 
+/** The headers that reveal a proxy. Most proxies add one of them, but nginx doesn't by default. */
+const PROXY_HEADERS = /^(?:forwarded|via|x-forwarded-.*|x-real-ip|x-client-ip|cf-connecting-ip)$/;
+
 /** The parts of a Host header. The name is in lower case, without brackets, zone or final dot. */
 export interface Host {
   readonly name: string;
@@ -156,6 +159,10 @@ export type Scheme = "http" | "https";
 /** Whether a request came over HTTP or HTTPS. */
 export function schemeOf({ socket }: IncomingMessage): Scheme {
   return "encrypted" in socket && socket.encrypted === true ? "https" : "http";
+}
+
+export function hasProxyHeader({ headers }: IncomingMessage): boolean {
+  return Object.keys(headers).some((header) => PROXY_HEADERS.test(header));
 }
 
 /**

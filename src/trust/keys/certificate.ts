@@ -31,7 +31,7 @@ export async function loadOrMintCertificate(
     const saved = textOrEmpty(path);
     if (matchesKey(saved, identity)) return ok(saved);
 
-    const minted = await mint(identity.privateKeyPem, mintScript);
+    const minted = await runMintScript(mintScript, [], identity.privateKeyPem);
     if (!matchesKey(minted, identity))
       return err("The new certificate doesn't match this Pi's key.");
 
@@ -50,7 +50,7 @@ export async function mintCertificates(
   const keys = nodes.map(({ identity }) => identity.privateKeyPem).join("");
 
   // The script prints the certificates in the order of the keys. Each starts with "-----BEGIN".
-  const minted = (await mint(keys, mintScript)).split(/(?=-----BEGIN)/);
+  const minted = (await runMintScript(mintScript, [], keys)).split(/(?=-----BEGIN)/);
   for (const [index, { dataDir }] of nodes.entries()) {
     writeSecret(join(dataDir, CERTIFICATE_FILE), minted[index] ?? "");
   }
@@ -61,11 +61,17 @@ function matchesKey(pem: string, identity: Identity): boolean {
   return key !== undefined && equalBytes(key, identity.publicKey);
 }
 
-/** Runs the script in a separate process, and returns one certificate for each key, as PEM text. */
-async function mint(privateKeysPem: string, script: string): Promise<string> {
-  const running = promisify(execFile)(process.execPath, [script], { timeout: MINT_MS_MAX });
+/** Runs `mint-certificate.ts` in a separate process, and returns what it prints. */
+export async function runMintScript(
+  script: string,
+  args: readonly string[],
+  input: string,
+): Promise<string> {
+  const running = promisify(execFile)(process.execPath, [script, ...args], {
+    timeout: MINT_MS_MAX,
+  });
   // Writing fails if the script exits early. Ignore that, because its exit is reported below.
-  running.child.stdin?.on("error", () => {}).end(privateKeysPem);
+  running.child.stdin?.on("error", () => {}).end(input);
   const { stdout } = await running.catch(({ stderr = "", code }: ExecException) => {
     throw new Error(stderr.trim().split("\n").at(-1) || `exit code ${code}`);
   });
