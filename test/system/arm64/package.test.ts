@@ -46,7 +46,7 @@ test("a published release installs, runs and upgrades on arm64", { skip }, async
   await t.test(
     "apt installs the package, and the service runs with its seccomp filter",
     async () => {
-      assert.match(output, /http:\/\/\S+\/#setup=/);
+      assert.match(output, /https:\/\/\S+\/#setup=/);
       assert.equal(self.version, older);
       assert.ok(await pi.health(), await pi.journal());
       const { MainPID, NRestarts } = await pi.unit();
