@@ -70,13 +70,13 @@ function roomOf(pi: Host): string {
   return `room-${pi.number}`;
 }
 
-/** An administrator's laptop, which uses the network instead of root's socket. */
+/** An administrator's laptop, which uses HTTPS over the network instead of root's socket. */
 class Laptop extends Device {
   private headers: readonly string[] = [];
 
   /** Becomes the first administrator, with the setup link of the office's first Pi. */
   async setUp(pi: Host): Promise<void> {
-    await this.waitFor([pi], "/v1/health", () => true);
+    await pi.saveCertificate();
     const { stdout } = pi.cli("status");
     const [, code] = /#setup=(\S+)/.exec(stdout) ?? assert.fail(stdout);
     const { token } = this.send<NewSessionDocument>(pi, "POST", "/v1/setup", { ...OLIVIA, code });
@@ -103,7 +103,7 @@ class Laptop extends Device {
   }
 
   private ask(pi: Host, method: string, path: string, body?: object) {
-    return this.request(method, `http://${pi.address}:8080${path}`, body, ...this.headers);
+    return this.requestOverHttps(pi, method, path, body, ...this.headers);
   }
 }
 
