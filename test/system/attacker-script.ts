@@ -5,6 +5,7 @@ import { createSocket } from "node:dgram";
 import { readFileSync } from "node:fs";
 import { connect } from "node:net";
 import { networkInterfaces } from "node:os";
+import { Agent, fetch } from "undici";
 import WebSocket from "ws";
 import { builtFile } from "#base/built-file";
 import { addressOf } from "#base/id";
@@ -27,6 +28,9 @@ const WAIT_MS_MAX = 15_000;
 const PACKETS = 100;
 const BUSY_MS_MAX = 5_000;
 const api = `http://${host}:${API_PORT}`;
+const encryptedApi = `https://${host}:${API_PORT}`;
+/** The attacker has no reason to check the office's certificate. */
+const dispatcher = new Agent({ connect: { rejectUnauthorized: false } });
 
 function report(what: string, holds: boolean, seen: unknown = ""): void {
   console.log(JSON.stringify({ what, holds, seen: String(seen).slice(0, 300) }));
@@ -207,7 +211,7 @@ const BODIES: Readonly<Record<string, object>> = {
   },
 };
 
-async function writeAll(): Promise<void> {
+async function writeAll(origin: string): Promise<void> {
   const done: string[] = [];
   let tries = 0;
   for (const [path, methods] of Object.entries(paths)) {
@@ -217,7 +221,8 @@ async function writeAll(): Promise<void> {
     )) {
       for (const authorization of ["", `Bearer wct_${"0".repeat(16)}_${"0".repeat(40)}`]) {
         tries += 1;
-        const reply = await fetch(`${api}${path === "/mcp" ? "/mcp?write=yes" : filled(path)}`, {
+        const reply = await fetch(origin + (path === "/mcp" ? "/mcp?write=yes" : filled(path)), {
+          dispatcher,
           method: method.toUpperCase(),
           headers: { "content-type": "application/json", ...(authorization && { authorization }) },
           body: JSON.stringify(BODIES[path] ?? { value: 30 }),
@@ -229,7 +234,7 @@ async function writeAll(): Promise<void> {
       }
     }
   }
-  report(`none of ${tries} writes is accepted`, done.length === 0 && tries > 6, done);
+  report(`none of ${tries} writes to ${origin} is accepted`, done.length === 0 && tries > 6, done);
 }
 
 /** Sends a request with exactly these headers, like a browser. Returns the status line. */
@@ -269,6 +274,8 @@ await scan();
 await Promise.all([replay(), tryHellos()]);
 await floodMdns();
 await readAll();
-await writeAll();
+await writeAll(api);
+// Only over HTTPS does the Pi check the guessed password and setup code.
+await writeAll(encryptedApi);
 await tryWebsites();
 process.exit(0);

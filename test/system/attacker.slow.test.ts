@@ -102,6 +102,7 @@ test("an attacker on the LAN can't read names or change anything", {
   const before = state();
   assert.deepEqual([before.target, before.nodes.length], [21, 2]);
 
+  await a.saveCertificate();
   const command = ["netns", "exec", attacker.name, process.execPath, WITH_TSX, SCRIPT];
   const args = [...command, a.address, capture.path, FAMILY_NAME, MAC];
   const { stdout } = await promisify(execFile)("ip", args, { timeout: PLAY_MS_MAX });
@@ -114,7 +115,7 @@ test("an attacker on the LAN can't read names or change anything", {
     attempts.filter(({ holds }) => !holds),
     [],
   );
-  assert.ok(attempts.length >= 11, `${attempts.length} tries`);
+  assert.ok(attempts.length >= 12, `${attempts.length} tries`);
   assert.deepEqual(state(), before);
   assert.ok(a.isRunning && b.isRunning);
 
