@@ -81,6 +81,15 @@ test("people and Pis reach the office through a VPN", { skip }, async (context) 
     assert.doesNotMatch(pi.text("/v1/alerts"), /public-address-refused/);
   });
 
+  await context.test("an Administer token needs no HTTPS through Tailscale", async () => {
+    const admin = `Authorization: ${(await pi.createToken()).headers.authorization}`;
+    for (const address of [tailnet4, `[${tailnet6}]`]) {
+      assert.match(ask(home, address, admin), /^HTTP\S+ 200/);
+    }
+    // The Pi can't tell another VPN from an unencrypted network.
+    assert.match(ask(home, wireGuard, admin), /^HTTP\S+ 403.*needs-encryption/s);
+  });
+
   await context.test("the Pi's MagicDNS name works only through Tailscale", () => {
     const host = `Host: ${MAGIC_NAME}`;
     const served = "X-Forwarded-For: 100.101.1.2";
