@@ -4,6 +4,7 @@
 import { useShared } from "../browser/shared.ts";
 import { askToSignIn, forgetCredential, refused, signInRequest } from "../connection/credential.ts";
 import { hasUnsuitableLink } from "../connection/credential-checks.ts";
+import { refusalText, unencryptedSession } from "../connection/requests.ts";
 import { SmallButton } from "../parts/controls.tsx";
 import { lazy } from "../parts/lazy.tsx";
 import { useTexts } from "../texts/locale.ts";
@@ -16,7 +17,21 @@ export function AccessOverlays() {
     <>
       {request !== undefined && <SignInDialog setupCode={request.setupCode} />}
       <RefusalNotice />
+      <UnencryptedNotice />
     </>
+  );
+}
+
+function UnencryptedNotice() {
+  const t = useTexts("common");
+  const failed = useShared(unencryptedSession);
+  if (failed === undefined) return null;
+
+  return (
+    <p class="panel refused" role="alert">
+      {refusalText(failed, t)}{" "}
+      <SmallButton onClick={() => unencryptedSession.set(undefined)}>{t("close")}</SmallButton>
+    </p>
   );
 }
 

@@ -12,27 +12,17 @@ import { useState } from "preact/hooks";
 import { shortId } from "#base/id";
 import type { FullAccessDocument } from "#trust/members/schemas";
 import { ReadStatus } from "../connection/read-status.tsx";
-import { send, type WriteResult } from "../connection/requests.ts";
 import { type Read, useRead } from "../connection/use-read.ts";
-import { type Fields, Form } from "../forms/forms.tsx";
+import { Form } from "../forms/forms.tsx";
 import { TickedPis } from "../forms/ticked-pis.tsx";
 import { SecondaryButton } from "../parts/controls.tsx";
 import { Dialog } from "../parts/dialog.tsx";
 import { useLocale, useTexts } from "../texts/locale.ts";
+import { endsByDefault, endTicked } from "./end-ticked.ts";
 import { RowText } from "./rows.tsx";
 import { Section } from "./section.tsx";
 
 type Item = FullAccessDocument;
-
-const NOT_FOUND = 404;
-
-const DELETE_PATHS: Record<Item["kind"], (id: string) => string> = {
-  administrator: (id) => `/v1/administrators/${id}`,
-  session: (id) => `/v1/sessions/${id}`,
-  token: (id) => `/v1/tokens/${id}`,
-  "join-code": (id) => `/v1/join-codes/${id}`,
-  pi: (id) => `/v1/nodes/${id}?lost=yes`,
-};
 
 /**
  * Loads the list. `query` describes a planned removal, as in `?node=ID`. While a new query loads,
@@ -40,24 +30,6 @@ const DELETE_PATHS: Record<Item["kind"], (id: string) => string> = {
  */
 export function useFullAccess(query = ""): Read<Item[]> {
   return useRead(`/v1/full-access${query}`, { keepsPrevious: true });
-}
-
-/**
- * Revokes the ticked items, apart from those that the planned removal revokes anyway. It stops at
- * the first failure.
- */
-export async function endTicked(list: Read<Item[]>, ticked: Fields): Promise<WriteResult> {
-  const items = list.data ?? [];
-  for (const { kind, id } of items.filter((item) => item.id in ticked && !endsByDefault(item))) {
-    // An item may already have ended together with an earlier one.
-    const result = await send("DELETE", DELETE_PATHS[kind](id));
-    if (!result.ok && result.status !== NOT_FOUND) return result;
-  }
-  return { ok: true, document: undefined };
-}
-
-function endsByDefault({ on_removal }: Item): boolean {
-  return on_removal === "ends" || on_removal === "ends-unless-kept";
 }
 
 export function FullAccessSection() {

@@ -2,11 +2,10 @@
 
 import { useState } from "preact/hooks";
 import { PASSWORD_LENGTH_MIN } from "#office/access/shared/passwords";
-import { failure, type WriteResult } from "../connection/requests.ts";
+import { failure, isUnencrypted, type WriteResult } from "../connection/requests.ts";
 import { InputField } from "../forms/forms.tsx";
 import { NAME_LENGTH_MAX } from "../forms/name-length.ts";
 import { focusOnOpen } from "../parts/controls.tsx";
-import { helpHref } from "../parts/help-pages.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 
 export function NameField({ name }: { readonly name?: string | undefined }) {
@@ -43,7 +42,6 @@ export function CurrentPassword(props: { label: string; given?: string | undefin
 
 export function NewPassword() {
   const t = useTexts("access");
-  const tCommon = useTexts("common");
   const [isShown, setShown] = useState(false);
   return (
     <>
@@ -62,14 +60,6 @@ export function NewPassword() {
       </label>
       <p id="password-help" class="muted">
         {t("passwordHelp", { length: PASSWORD_LENGTH_MIN })}
-        {location.protocol === "http:" && (
-          <>
-            {` ${t("passwordUnencrypted")} `}
-            <a href={helpHref("encryption")} target="_blank" rel="noreferrer">
-              {tCommon("help.learnMore")}
-            </a>
-          </>
-        )}
       </p>
       <label class="tick">
         <input type="checkbox" checked={isShown} onChange={() => setShown(!isShown)} />
@@ -79,8 +69,11 @@ export function NewPassword() {
   );
 }
 
-/** Replaces the Pi's English error message with the text for its HTTP status, if there is one. */
+/**
+ * Replaces the Pi's English error message with the text for its HTTP status, if there is one. A
+ * refusal of an unencrypted connection is kept, because the password or code may well be correct.
+ */
 export function translateError(result: WriteResult, texts: Readonly<Record<number, string>>) {
-  const text = result.ok ? undefined : texts[result.status];
+  const text = result.ok || isUnencrypted(result) ? undefined : texts[result.status];
   return text === undefined ? result : failure(text);
 }

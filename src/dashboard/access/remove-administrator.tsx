@@ -2,12 +2,13 @@
 // office, such as API tokens, so that the user can end those at the same time.
 
 import type { AdministratorDocument } from "#office/access/schemas";
-import { send } from "../connection/requests.ts";
+import { errorText } from "../connection/requests.ts";
 import { type Fields, Form } from "../forms/forms.tsx";
 import { SecondaryButton } from "../parts/controls.tsx";
 import { Dialog } from "../parts/dialog.tsx";
 import { useTexts } from "../texts/locale.ts";
-import { endTicked, FullAccessList, useFullAccess } from "./full-access.tsx";
+import { removeWithTicked } from "./end-ticked.ts";
+import { FullAccessList, useFullAccess } from "./full-access.tsx";
 
 export interface DialogProps {
   readonly person: AdministratorDocument;
@@ -42,16 +43,18 @@ export function RemoveAdministrator({ person: { id, name }, close }: DialogProps
     .map((item) => item.id);
 
   const submit = async (ticked: Fields) => {
-    // `ticked` has a key for the ID of each ticked item. First end those that wouldn't end with the
-    // account. Delete the account last, because users who remove themselves lose their access with
-    // it.
-    const ended = await endTicked(list, ticked);
-    if (!ended.ok) return ended;
-
+    // `ticked` has a key for the ID of each ticked item.
     const kept = revokedByDefaultIds.filter((itemId) => !(itemId in ticked));
     const query = kept.length > 0 ? `?keep=${kept.join(",")}` : "";
-    const result = await send("DELETE", `/v1/administrators/${id}${query}`);
-    if (result.ok) close(`${t("isRemoved", { name })} ${t("review.again")}`);
+    const result = await removeWithTicked(list, ticked, `/v1/administrators/${id}${query}`);
+    if (!result.ok) return result;
+
+    const sentences = [
+      t("isRemoved", { name }),
+      result.document && t("review.pisRemain", { reason: errorText(result.document, tCommon) }),
+      t("review.again"),
+    ];
+    close(sentences.filter(Boolean).join(" "));
     return result;
   };
 

@@ -9,6 +9,7 @@ import { usePath } from "../browser/address.ts";
 import { applySettings, loadChoices, saveChoices, settingsWith } from "../browser/preferences.ts";
 import { type PageRoute, useRoute } from "../browser/route.ts";
 import { useShared } from "../browser/shared.ts";
+import { followCertificate } from "../connection/certificate-change.ts";
 import { LiveClient, type LiveConnection, type LiveListener } from "../connection/live.ts";
 import { HomeWatch } from "../connection/new-home.ts";
 import {
@@ -284,6 +285,7 @@ function useOffice() {
         latest = next;
         setOffice(next);
         homeWatch.follow(next);
+        followCertificate(next);
       },
     };
 

@@ -3,9 +3,11 @@
 import { isOfType } from "#base/problems/fault";
 import { type PageRoute, PROBLEMS_HREF } from "../browser/route.ts";
 import { useIsPhone } from "../browser/screen-size.ts";
+import { useShared } from "../browser/shared.ts";
 import { useTimedText } from "../browser/timers.ts";
 import type { LiveConnection, LossReason } from "../connection/live.ts";
-import type { LiveOffice } from "../connection/office.ts";
+import { type LiveOffice, needsNewCertificate } from "../connection/office.ts";
+import { SmallButton } from "../parts/controls.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { Status } from "../parts/layout.tsx";
 import { ProblemBadge } from "../problems/badge.tsx";
@@ -25,8 +27,9 @@ export function Header({ office, connection, route }: Props & { readonly route: 
   const t = useTexts("common");
   const isPhone = useIsPhone();
   const nodes = [...(office?.nodes.values() ?? [])];
-  const online = nodes.filter(({ state }) => state === "online").length;
-  const isLive = connection.state === "live";
+  const online = nodes.filter((node) => node.state === "online").length;
+  const state = useShared(needsNewCertificate) ? "needsReload" : connection.state;
+  const isLive = state === "live";
 
   return (
     <header class="sidebar">
@@ -48,13 +51,11 @@ export function Header({ office, connection, route }: Props & { readonly route: 
         <AccountMenu />
         <div class="office-state">
           <p
-            class={`connection ${connection.state}`}
+            class={`connection ${state}`}
             role="status"
             title={isLive ? office?.self.name : undefined}
           >
-            <Status tone={isLive ? "good" : "warning"}>
-              {t(`connectionStates.${connection.state}`)}
-            </Status>
+            <Status tone={isLive ? "good" : "warning"}>{t(`connectionStates.${state}`)}</Status>
           </p>
           {office !== undefined && isLive && (
             <a class={`online-count${online < nodes.length ? " warning" : ""}`} href="#/pis">
@@ -67,10 +68,11 @@ export function Header({ office, connection, route }: Props & { readonly route: 
   );
 }
 
-/** Warns that the values may be stale, because the connection is lost or the Pi is isolated. */
+/** Warns that the connection is lost, that it needs a reload, or that the Pi is isolated. */
 export function ConnectionNotice({ office, connection }: Props) {
   const t = useTexts("common");
   const isolation = useProblems().all.find((problem) => isOfType(problem, "pi-isolated"));
+  if (useShared(needsNewCertificate)) return <NewCertificate />;
   if (connection.state === "lost") {
     return (
       <NoConnection office={office} retryAtMs={connection.retryAtMs} reason={connection.reason} />
@@ -81,6 +83,18 @@ export function ConnectionNotice({ office, connection }: Props) {
   return (
     <section class="notice" aria-label={t("connection")}>
       <p role="alert">{t("cutOff", { name: isolation.subject.name })}</p>
+    </section>
+  );
+}
+
+function NewCertificate() {
+  const t = useTexts("common");
+  return (
+    <section class="notice" aria-label={t("connection")}>
+      <p>
+        <b role="alert">{t("newCertificate")}</b> {t("newCertificateHelp")}{" "}
+        <SmallButton onClick={() => location.reload()}>{t("reload")}</SmallButton>
+      </p>
     </section>
   );
 }
@@ -102,6 +116,25 @@ function NoConnection({ office, retryAtMs, reason }: NoConnectionProps) {
       <p>
         <b role="alert">{t(reason)}</b> {office !== undefined && t("lastKnownValues")} {retryText}
       </p>
+      {office !== undefined && reason === "piUnreachable" && <PlainAddress office={office} />}
     </section>
+  );
+}
+
+/** Links to the office's address for visitors, whose page can use any Pi that is working. */
+function PlainAddress({ office: { self } }: { readonly office: LiveOffice }) {
+  const t = useTexts("common");
+  if (!self.office_url || self.office_url === location.origin) return null;
+
+  const url = new URL(self.office_url);
+  // Only a page at the office's name follows that name to another Pi.
+  const followsName = url.hostname === location.hostname;
+  return (
+    <p>
+      {t(followsName ? "otherPiTakesOver" : "otherPisMayWork")}{" "}
+      <a href={`${url.origin}/${location.hash}`} target="_blank" rel="noreferrer">
+        {t("openAddress", { address: url.origin })}
+      </a>
+    </p>
   );
 }

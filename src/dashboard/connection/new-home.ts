@@ -43,6 +43,12 @@ export class HomeWatch {
     if (this.wasPiOrigin) void this.check();
   }
 
+  /** Whether the page is at the office's shared name, which another Pi can take over. */
+  isAtOfficeName(): boolean {
+    const url = this.office?.self.office_url;
+    return Boolean(url && new URL(url).hostname === location.hostname);
+  }
+
   /** Moves the page if a remaining Pi rejects it. */
   async check(): Promise<Verdict> {
     this.verdict ??= moveIfRejected(this.office);

@@ -2,18 +2,25 @@
 // example, someone who works from home can only reach the Pi's VPN address.
 
 /** Matches origins such as "http://localhost:8080", "http://127.0.0.1" and "http://[::1]". */
-const LOOPBACK = /\/\/(?:localhost|127\.[\d.]+|\[::1\])(?::\d+)?$/;
+const LOOPBACK = /\/\/(?:(?:[\w.-]+\.)?localhost|127\.[\d.]+|\[::1\])(?::\d+)?$/;
 /** Matches Tailscale's range, 100.64.0.0/10. Our subnet library is too large for the dashboard. */
 const TAILNET = /\/\/100\.(?:6[4-9]|[7-9]\d|1[01]\d|12[0-7])\./;
 
 type Page = Pick<URL, "origin" | "protocol" | "hostname">;
 
+/**
+ * Whether a page can use a URL without giving up its protection. An HTTPS page never uses HTTP. A
+ * page on localhost may be using an SSH tunnel, so it stays on localhost. The Pi's other addresses
+ * would bypass the tunnel, and could lead to a stranger's machine.
+ */
+export function isAsPrivateAs(url: string, page: Page): boolean {
+  if (LOOPBACK.test(page.origin) && !LOOPBACK.test(url)) return false;
+  return url.startsWith(`${page.protocol}//`);
+}
+
 /** Returns up to two of a Pi's API URLs that this page should try, with the best one first. */
 export function originsFor(api: readonly string[], page: Page): readonly string[] {
-  // A page on localhost may be using an SSH tunnel. The Pi's other addresses would bypass the
-  // tunnel, and could lead to a stranger's machine.
-  const safe = LOOPBACK.test(page.origin) ? api.filter((url) => LOOPBACK.test(url)) : api;
-  const urls = safe.filter((url) => url.startsWith(`${page.protocol}//`));
+  const urls = api.filter((url) => isAsPrivateAs(url, page));
 
   const inTailnet = urls.find((url) => TAILNET.test(url));
   if (inTailnet !== undefined && page.hostname.endsWith(".ts.net")) return [inTailnet];

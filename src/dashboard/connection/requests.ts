@@ -15,11 +15,13 @@ import { Shared } from "../browser/shared.ts";
 import {
   askToSignIn,
   credential,
+  forgetCredential,
   isSignedIn,
   noteRefusal,
   type StoredToken,
 } from "./credential.ts";
-import { apiUrl, askedOrigin, officeAt, piFetch, wasOnline } from "./serving-pi.ts";
+import { needsNewCertificate } from "./office.ts";
+import { apiUrl, askedOrigin, mayReceiveSecrets, officeAt, piFetch } from "./serving-pi.ts";
 
 /** Used instead of an HTTP status when there was no response. */
 export const NO_ANSWER = 0;
@@ -64,6 +66,9 @@ export interface FailedRequest {
 
 /** Counts the successful writes, each of which may have made the loaded data outdated. */
 export const writeCount = new Shared(0);
+
+/** The Pi's explanation, if it has refused the stored session for its unencrypted connection. */
+export const unencryptedSession = new Shared<FailedRequest | undefined>(undefined);
 
 /** Settles when the latest `whileRenewing` has finished replacing the session. */
 let renewal: Promise<unknown> | undefined;
@@ -120,6 +125,11 @@ export function lacksPermission({ status }: FailedRequest): boolean {
   return status === UNAUTHORIZED || status === NOT_ALLOWED;
 }
 
+/** Whether the Pi refused a secret because it can't tell that the connection is encrypted. */
+export function isUnencrypted({ codes }: FailedRequest): boolean {
+  return codes?.code === "needs-encryption" || codes?.code === "proxy-not-trusted";
+}
+
 /**
  * Sends a request with the user's credential. If the Pi that sends the live data refuses that
  * credential, the dashboard stops using it and repeats the request. Rejects if there is no
@@ -130,6 +140,7 @@ export async function apiFetch(path: string, options: RequestOptions = {}): Prom
   if (current === undefined) return fetchAs(undefined, path, options);
 
   const reply = await fetchIfTrusted(current, path, options);
+  if (reply.status === NOT_ALLOWED) await forgetIfUnencrypted(current, reply.clone());
   if (reply.status !== UNAUTHORIZED || options.origin !== undefined) return reply;
 
   // Wait in case a password change is replacing the session. `noteRefusal` then sets the refused
@@ -137,6 +148,18 @@ export async function apiFetch(path: string, options: RequestOptions = {}): Prom
   await waitForRenewal();
   noteRefusal(current);
   return apiFetch(path, options);
+}
+
+/**
+ * Signs out if the Pi accepts no session at this address, as behind a proxy that isn't trusted.
+ * Otherwise, every request would fail, and would expose the session again.
+ */
+async function forgetIfUnencrypted(sent: StoredToken, reply: Response): Promise<void> {
+  const failed = parseFailure(reply.status, await reply.text());
+  if (!isUnencrypted(failed)) return;
+
+  forgetCredential(sent);
+  unencryptedSession.set(failed);
 }
 
 /** Resolves as soon as no password change is replacing the session. */
@@ -164,7 +187,7 @@ export async function whileRenewing(
  * machine.
  *
  * For a Pi of another office, it returns a 401 response without sending the request. Rejects if the
- * Pi wasn't last seen online, or doesn't respond.
+ * origin must not receive secrets, or doesn't respond.
  */
 export async function fetchIfTrusted(
   { office, token }: { readonly office: string; readonly token?: string },
@@ -172,7 +195,7 @@ export async function fetchIfTrusted(
   options: RequestOptions = {},
 ): Promise<Response> {
   const origin = options.origin ?? askedOrigin();
-  const actualOffice = wasOnline(origin) ? await officeAt(origin) : undefined;
+  const actualOffice = mayReceiveSecrets(origin) ? await officeAt(origin) : undefined;
   if (actualOffice === undefined) throw new Error(`No known Pi answers at ${origin}.`);
   if (actualOffice !== office) return new Response(null, { status: UNAUTHORIZED });
 
@@ -250,12 +273,20 @@ function parseFailure(status: number, body: string): FailedRequest {
 
 /** Returns the message to show to the user for a failed request. */
 export function errorText(failed: FailedRequest, t: TFunction<"common">): string {
+  if (failed.status === NO_ANSWER && needsNewCertificate.value) {
+    return `${t("newCertificate")} ${t("newCertificateHelp")}`;
+  }
   if (failed.status === NO_ANSWER) return t("noAnswer");
   if (failed.status === CHANGED_MEANWHILE) return t("changedMeanwhile");
   // The dashboard only sends IDs that it has listed, so someone must have removed the item.
   if (failed.codes?.code === "not-found") return t("goneMeanwhile");
-  if (lacksPermission(failed) && !isSignedIn()) return t("signInFirst");
+  if (lacksPermission(failed) && !isSignedIn() && !isUnencrypted(failed)) return t("signInFirst");
 
+  return refusalText(failed, t);
+}
+
+/** Returns the Pi's own explanation, in the user's language if there is a translation. */
+export function refusalText(failed: FailedRequest, t: TFunction<"common">): string {
   const text = refusalIn(languageOfTexts(t), withCodes(failed.detail, failed.codes));
   return text || t("unexplainedFailure", { status: failed.status });
 }

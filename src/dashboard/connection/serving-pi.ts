@@ -7,9 +7,10 @@
 import type { AccessDocument } from "#office/access/schemas";
 import type { NodeDocument } from "#office/nodes/schemas";
 import { cacheFiles, listPageFiles } from "../browser/page-files.ts";
+import { fetchUnlessSilent } from "./knock.ts";
 import type { LiveSnapshot } from "./live-messages.ts";
 import type { LiveOffice } from "./office.ts";
-import { originsFor } from "./pi-origins.ts";
+import { isAsPrivateAs, originsFor } from "./pi-origins.ts";
 
 export const ACCESS_PATH = "/v1/access";
 /** The time limit for an attempt to reach a Pi. A running Pi responds in a tenth of this time. */
@@ -39,7 +40,7 @@ export function apiUrl(path: string): string {
 
 /** Sends a request to the serving Pi. By default, it is aborted if that Pi is lost. */
 export function piFetch(path: string, init: RequestInit = {}): Promise<Response> {
-  return fetch(apiUrl(path), { signal: requests.signal, ...init });
+  return fetchUnlessSilent(apiUrl(path), { signal: requests.signal, ...init });
 }
 
 /** Returns the HTTP status of a URL, or undefined if no response arrives in time. */
@@ -47,7 +48,7 @@ export async function fetchStatus(url: string, headers: HeadersInit = {}) {
   const request = new AbortController();
   setTimeout(() => request.abort(), ATTEMPT_MS_MAX);
   const options = { method: "HEAD", headers, signal: request.signal };
-  return (await fetch(url, options).catch(() => undefined))?.status;
+  return (await fetchUnlessSilent(url, options).catch(() => undefined))?.status;
 }
 
 /** Aborts all pending requests, since a browser would wait minutes for a Pi that has lost power. */
@@ -78,6 +79,11 @@ export function noteOnlinePis({ nodes, self }: LiveOffice): void {
  */
 export function wasOnline(origin: string): boolean {
   return onlineOrigins.get(origin) ?? origin === location.origin;
+}
+
+/** Whether a token or a password may be sent to an origin, provided that it is in the office. */
+export function mayReceiveSecrets(origin: string): boolean {
+  return isAsPrivateAs(origin, location) && wasOnline(origin);
 }
 
 /** Fetches the ID of the office at an origin, without a token. Undefined if no Pi responds. */

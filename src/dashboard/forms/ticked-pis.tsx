@@ -8,6 +8,7 @@ import { Dependents, dependentsPath, useDependents } from "./dependents.tsx";
 
 /** Each of the `items` must have a checkbox in the form, which is named by the item's ID. */
 export function TickedPis({ items }: { readonly items: readonly FullAccessDocument[] }) {
+  const t = useTexts("access");
   const container = useRef<HTMLDivElement>(null);
   const [ticked, setTicked] = useState(new FormData());
   useEffect(() => {
@@ -17,13 +18,15 @@ export function TickedPis({ items }: { readonly items: readonly FullAccessDocume
     return () => form?.removeEventListener("change", readTicks);
   }, []);
 
+  const tickedPis = items.filter(({ kind, id }) => kind === "pi" && ticked.has(id));
   // A Pi without a name has never been seen here, so the office has nothing that depends on it.
-  const pis = items.filter(({ kind, id, name }) => kind === "pi" && name && ticked.has(id));
+  const pis = tickedPis.filter(({ name }) => name);
   return (
     <div ref={container}>
       {pis.map(({ id, name }) => (
         <RemovalPreview key={id} id={id} name={name ?? shortId(id)} />
       ))}
+      {tickedPis.length > 0 && <p>{t("replacesCertificate")}</p>}
     </div>
   );
 }

@@ -3,13 +3,14 @@
 
 import { may, useUser } from "../connection/user.ts";
 import "./pis.css";
-import { useState } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
 import { optionalText } from "#base/language/optional-text";
 import { NAME_LENGTH_MAX } from "#base/readings/reading";
 import { roomKey } from "#base/text/room-name";
 import type { FindingDocument } from "#doctor/schemas";
 import type { NodeDocument } from "#office/nodes/schemas";
 import { piHref, roomHref } from "../browser/route.ts";
+import { readStored, store } from "../browser/storage.ts";
 import { askToSignIn, isSignedIn } from "../connection/credential.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { ReadFailure } from "../connection/read-status.tsx";
@@ -52,7 +53,7 @@ export function PiPage({ office, idOrName }: { office: LiveOffice; idOrName: str
   const { t, format } = useLocale();
   const problems = useProblems();
   const isAdministrator = may(useUser(), "administer");
-  const [removalMessage, setRemovalMessage] = useState("");
+  const [removalMessage, setRemovalMessage] = useRemovalMessage(idOrName);
   const pi =
     office.nodes.get(idOrName) ?? [...office.nodes.values()].find(({ name }) => name === idOrName);
   if (pi === undefined || removalMessage !== "") {
@@ -93,6 +94,21 @@ export function PiPage({ office, idOrName }: { office: LiveOffice; idOrName: str
       </SubjectPage>
     </div>
   );
+}
+
+/**
+ * Holds the summary of a Pi's removal, which lists what to do next. It survives a reload, because
+ * removing a lost Pi replaces the certificate, and the page then asks the user to reload.
+ */
+function useRemovalMessage(idOrName: string) {
+  const key = `watercooler.removed.${idOrName}`;
+  const [message, setMessage] = useState(() => String(readStored(key, "sessionStorage") ?? ""));
+  // Forget the summary when the user opens another view, because a new Pi may get the same name.
+  useEffect(() => {
+    store(key, message || undefined, "sessionStorage");
+    return () => store(key, undefined, "sessionStorage");
+  }, [key, message]);
+  return [message, setMessage] as const;
 }
 
 /** Links to the Pis with which a Pi exchanges its data, like the lines in the picture of the mesh. */

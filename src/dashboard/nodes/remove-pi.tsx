@@ -4,10 +4,11 @@
 import { useState } from "preact/hooks";
 import type { DeviceDocument } from "#office/devices/schemas";
 import type { NodeDocument } from "#office/nodes/schemas";
-import { endTicked, FullAccessList, useFullAccess } from "../access/full-access.tsx";
+import { hasTickedPi, removeWithTicked } from "../access/end-ticked.ts";
+import { FullAccessList, useFullAccess } from "../access/full-access.tsx";
 import { ADD_PI_HREF } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
-import { fetchDocument, send } from "../connection/requests.ts";
+import { errorText, fetchDocument } from "../connection/requests.ts";
 import { Dependents, dependentsPath, isChecking, useDependents } from "../forms/dependents.tsx";
 import { Choice, type Fields, Form } from "../forms/forms.tsx";
 import { RadioButtons } from "../parts/controls.tsx";
@@ -74,6 +75,7 @@ interface FormProps extends Omit<Props, "office"> {
 /** Confirms the removal, asks whether the Pi was stolen, and offers to revoke related access. */
 function RemovalForm({ pi, successor, button, removed, close }: FormProps) {
   const t = useTexts("access");
+  const tCommon = useTexts("common");
   const [isStolen, setStolen] = useState(false);
   const lost = isStolen ? "yes" : "no";
   // Load everything that has full access to the office, so that the user can tick what to revoke.
@@ -84,23 +86,22 @@ function RemovalForm({ pi, successor, button, removed, close }: FormProps) {
   const names = { name: pi.name, next: successor?.name ?? "" };
 
   const submit = async (ticked: Fields) => {
-    // Revoke the selected access before removing the Pi. This form disappears along with the Pi, so
-    // it couldn't show an error afterwards.
-    const revocation = await endTicked(accessList, ticked);
-    if (!revocation.ok) return revocation;
-
     // Fetch the devices now, while they still belong to this Pi, to name them in the summary.
     const devices = (await fetchDocument<DeviceDocument[]>("/v1/devices")) ?? [];
     const query = successor ? `&successor=${successor.id}` : "";
-    const result = await send("DELETE", `/v1/nodes/${pi.id}?lost=${lost}${query}`);
+    // Only the last request may replace the certificate, and a ticked Pi is removed after this one.
+    const lostNow = hasTickedPi(accessList, ticked) ? "no" : lost;
+    const path = `/v1/nodes/${pi.id}?lost=${lostNow}${query}`;
+    const result = await removeWithTicked(accessList, ticked, path);
     if (!result.ok) return result;
 
     const moved = devices.filter((device) => device.node === pi.id).map(({ name }) => `“${name}”`);
     const sentences = [
       successor ? t("piReplaced", { ...names, room: roomName(pi.room) }) : t("piRemoved", names),
       successor && moved.length > 0 && t("devicesMoved", { devices: moved.join(", ") }),
+      result.document && t("review.pisRemain", { reason: errorText(result.document, tCommon) }),
       isStolen && t("changeSecrets"),
-      isStolen && t("review.again"),
+      (isStolen || result.document) && t("review.again"),
     ];
     removed(sentences.filter(Boolean).join(" "));
     return result;
@@ -120,9 +121,12 @@ function RemovalForm({ pi, successor, button, removed, close }: FormProps) {
         onSelect={(answer) => setStolen(answer === "yes")}
       />
       {isStolen && (
-        <p>
-          {t("revokesCodes")} {t("changeSecrets")}
-        </p>
+        <>
+          <p>
+            {t("revokesCodes")} {t("changeSecrets")}
+          </p>
+          <p>{t("replacesCertificate")}</p>
+        </>
       )}
       <FullAccessList list={accessList} removing={pi.name} successor={successor?.id} />
     </Form>

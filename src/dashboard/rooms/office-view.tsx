@@ -28,6 +28,7 @@ import { countPeopleIn, Glance, knowsFreeRooms, PEOPLE_IN_HREF } from "./glance.
 import { RoomCard } from "./room-card.tsx";
 import { isSortedByReading, roomColumns } from "./room-columns.tsx";
 import { isFree, needsAttention, type RoomRow, roomRows, searchText } from "./room-rows.ts";
+import { ScreenLink } from "./screen-link.tsx";
 import { useLiveRooms } from "./shown-rooms.ts";
 import { UnlessWaiting } from "./unless-waiting.tsx";
 
@@ -122,13 +123,13 @@ function WallMenu({ office }: { office: LiveOffice }) {
   const isKnownFloor = [...office.rooms.values()].some((room) => floor && floorKey(room) === floor);
   return (
     <Menu label={t("roomList.more")}>
-      <a href="/wall" target="_blank" rel="noreferrer">
+      <ScreenLink office={office} path="/wall">
         {t("showWall")}
-      </a>
+      </ScreenLink>
       {floor && isKnownFloor && (
-        <a href={`/wall?floor=${encodeURIComponent(floor)}`} target="_blank" rel="noreferrer">
+        <ScreenLink office={office} path={`/wall?floor=${encodeURIComponent(floor)}`}>
           {t("showFloorWall")}
-        </a>
+        </ScreenLink>
       )}
       <a href="#/compare">{t("compareRooms")}</a>
     </Menu>

@@ -7,6 +7,7 @@ import type { PlanDocument, RoomDocument } from "#office/rooms/schemas";
 import { floorKey } from "#office/rooms/shared/floor-key";
 import { nodeNowMs } from "../browser/node-clock.ts";
 import { useTimedText } from "../browser/timers.ts";
+import { SILENCE_REASON } from "../connection/live.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { useRead } from "../connection/use-read.ts";
 import { floorTitle } from "../floors/floors.tsx";
@@ -54,7 +55,7 @@ export function DoorSign({ office, connection }: ScreenProps) {
   const isLive = connection.state === "live";
   const room = isLive ? office.rooms.get(ROOM) : undefined;
   const calendar = office.bookings.get(ROOM);
-  const reason = connection.state === "lost" ? connection.reason : "noPiAnswers";
+  const reason = connection.state === "lost" ? connection.reason : SILENCE_REASON;
   const missing = isLive ? t("noRoom", { room: ROOM }) : t(reason);
   const { state, word, until, note }: SignState = room
     ? decideSignState(room, calendar, locale)
