@@ -1,5 +1,5 @@
-// Tests accounts and access in a browser, with a new office of real nodes over plain HTTP. The
-// tests share the office, and each one continues where the previous one ended.
+// Tests accounts and access in a browser, with a new office of real nodes. The tests share the
+// office, and each one continues where the previous one ended.
 
 import assert from "node:assert/strict";
 import test, { after, before } from "node:test";
@@ -22,7 +22,14 @@ import {
   waitForText,
 } from "./chromium.ts";
 import { inspect } from "./inspect.ts";
-import { openSignInDialog, sendPassword, signedIn, signIn } from "./sign-in.ts";
+import {
+  continueToEncryptedPage,
+  openSignInDialog,
+  sendPassword,
+  signedIn,
+  signIn,
+  WARNING_ACCEPTED,
+} from "./sign-in.ts";
 
 const HOST = "watercooler.lan";
 const PASSWORD = "plum tractor seven oboe";
@@ -34,6 +41,7 @@ let browser: Browser;
 let nora: Page;
 
 const urlOf = (pi = first) => `http://${HOST}:${new URL(pi?.api ?? "").port}/`;
+const secureUrlOf = (pi = first) => urlOf(pi).replace("http:", "https:");
 const access = () => first?.get<AccessDocument>("/v1/access");
 const button = (page: Page, name: string) => page.getByRole("button", { name, exact: true });
 const textOf = async (element: Locator) => (await element.textContent()) ?? "";
@@ -56,7 +64,7 @@ const target = async (room: string) =>
   (await first?.get<RoomDocument>(`/v1/rooms/${room}`))?.targets.temperature?.value;
 
 async function open(url: string, viewport = { width: 1_280, height: 860 }): Promise<Page> {
-  const page = await browser.newPage({ viewport });
+  const page = await browser.newPage({ viewport, ...WARNING_ACCEPTED });
   page.setDefaultTimeout(WAIT_MS_MAX);
   page.on("pageerror", (error) => problems.push(error.message));
   page.on("dialog", (question) => question.accept());
@@ -86,13 +94,14 @@ test("the setup link creates the first administrator", { skip }, async () => {
   await button(nora, "Close").click();
 
   await nora.goto(`${urlOf()}#setup=wrong`);
+  await continueToEncryptedPage(nora);
   await sendPassword(nora, "Nora", PASSWORD);
   await nora.getByText("This setup link is incomplete").waitFor();
   await button(nora, "Close").click();
 
-  await nora.goto(urlOf() + hash);
+  await nora.goto(secureUrlOf() + hash);
   await dialog().waitFor();
-  assert.equal(nora.url(), urlOf());
+  assert.equal(nora.url(), secureUrlOf());
   await nora.reload();
   await dialog().waitFor();
   await inspect(nora, "setup");
@@ -149,7 +158,7 @@ test("each of the first steps disappears once it is done, unless it is open", {
 test("saving a change on any Pi asks the user to sign in, and keeps what they typed", {
   skip,
 }, async () => {
-  const page = await open(`${urlOf(second)}#/settings/presence`, PHONE);
+  const page = await open(`${secureUrlOf(second)}#/settings/presence`, PHONE);
   await page.getByLabel("Away after", { exact: true }).fill("20");
   await button(page, "Save").click();
   await page.getByRole("dialog").getByLabel("Name").waitFor();
@@ -162,7 +171,6 @@ test("saving a change on any Pi asks the user to sign in, and keeps what they ty
   await page.getByText("The name or password is incorrect").waitFor();
   await page.getByText("Forgot your password?").click();
   await page.getByText("sudo watercooler admins set-password NAME").waitFor();
-  assert.equal(await page.getByLabel("Stay signed in").count(), 0);
   await inspect(page, "sign-in");
 
   await page.route("**/v1/sessions", (route) => route.fulfill({ status: 429 }), { times: 1 });
@@ -179,7 +187,7 @@ test("saving a change on any Pi asks the user to sign in, and keeps what they ty
 test('"Review full access" lists the sessions, and ends the ones that are ticked', {
   skip,
 }, async () => {
-  await nora.goto(`${urlOf()}#/access`);
+  await nora.goto(`${secureUrlOf()}#/access`);
   await button(nora, "Review full access").click();
   const name = /^Session of Nora.*Signed in from 127\./;
   const onPhone = dialog().getByRole("checkbox", { name, disabled: false });
@@ -238,7 +246,7 @@ test("removing an administrator signs them out, and revokes the ticked tokens", 
     await button(bea, "Done").click();
   }
 
-  await bea.goto(`${urlOf()}#/`);
+  await bea.goto(`${secureUrlOf()}#/`);
   await card(bea, "Lab").getByText("Set target").click();
   await until("the target is set", async () => (await target("lab")) === 21);
 
@@ -277,7 +285,8 @@ test("a share link only changes its own room, and isn't replaced by an invalid l
   await dialog().getByLabel("Role").selectOption("use");
   await nora.getByLabel("Limit changes to").selectOption("Hall");
   await button(nora, "Create token").click();
-  const { hash } = new URL(await textOf(dialog().locator("code", { hasText: "#token=" })));
+  const link = await textOf(dialog().locator("code", { hasText: "#token=" }));
+  assert.equal(link.split("#")[0], urlOf(), "Rui's browser must show no warning");
   await inspect(nora, "new-token");
   await button(nora, "Done").click();
   const row = rowIn("API tokens and share links", "Rui");
@@ -291,7 +300,7 @@ test("a share link only changes its own room, and isn't replaced by an invalid l
 
   const rui = await open(`${urlOf()}#/room/lab`, PHONE);
   await rui.getByText("This office is private").waitFor();
-  await rui.goto(urlOf() + hash);
+  await rui.goto(link);
   await card(rui, "Hall").getByText("Set target").waitFor();
   assert.equal(rui.url(), urlOf());
 

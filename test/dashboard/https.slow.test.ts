@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "node:test";
@@ -15,27 +14,9 @@ import { opensslCertificate } from "../support/openssl-certificate.ts";
 import { until } from "../support/until.ts";
 import { launch, skip as noBrowser, WHOLE_CHROMIUM } from "./chromium.ts";
 import { openSignInDialog, sendPassword, signedIn } from "./sign-in.ts";
+import { noCertutil, trustCertificate } from "./trust-certificate.ts";
 
-/** This tool adds a certificate to the ones that Chromium trusts. */
-const CERTUTIL = "certutil";
-const noTool =
-  spawnSync(CERTUTIL, ["-H"]).error !== undefined && "no certutil: apt install libnss3-tools";
-const skip = noBrowser || noTool;
-
-/** Creates a home directory in which the browser trusts this certificate. */
-function trustCertificate(home: string, pem: string): void {
-  const store = join(home, ".pki/nssdb");
-  mkdirSync(store, { recursive: true });
-  writeFileSync(join(home, "authority.crt"), pem);
-  const database = ["-d", `sql:${store}`];
-  for (const args of [
-    ["-N", ...database, "--empty-password"],
-    ["-A", ...database, "-n", "office", "-t", "C,,", "-i", join(home, "authority.crt")],
-  ]) {
-    const { status, stderr } = spawnSync(CERTUTIL, args);
-    assert.equal(status, 0, String(stderr));
-  }
-}
+const skip = noBrowser || noCertutil;
 
 test("a browser that trusts the certificate can use HTTPS, and others can't", {
   skip,
@@ -74,7 +55,7 @@ test("a browser that trusts the certificate can use HTTPS, and others can't", {
 
   node.start();
   await until("the node answers", () => node.api !== undefined);
-  trustCertificate(trusting ?? "", readFileSync(files.certificate_file, "utf8"));
+  trustCertificate(trusting ?? "", readFileSync(files.certificate_file, "utf8"), "C,,");
   const url = `https://pi.office.example:${port}/`;
 
   const warned = await pageIn(untrusting);
