@@ -110,7 +110,7 @@ test("the live socket refuses unknown host names and other websites", async (con
 });
 
 const invalidRequests: readonly (readonly [string, string, RegExp])[] = [
-  ["noise", "\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03", /^HTTP\/1\.1 400 /],
+  ["noise", "\x00\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03", /^HTTP\/1\.1 400 /],
   ["words", "hello there\r\n\r\n", /^HTTP\/1\.1 400 /],
   ["HTTP/2", "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n", /^HTTP\/1\.1 \d{3} /],
   ["no Host", "GET /v1/rooms HTTP/1.1\r\n\r\n", /^HTTP\/1\.1 400 /],

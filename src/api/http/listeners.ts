@@ -74,6 +74,8 @@ export function createDualServer({ officeCertificate }: ApiOptions, limits: Clie
       .on("tlsClientError", (_error, socket) => socket.destroy()),
   );
   const startTls = (socket: Socket) => {
+    // Otherwise, a client that leaves during the handshake would keep its place until the timeout.
+    socket.allowHalfOpen = false;
     const credentials = officeCertificate?.();
     if (credentials === undefined || !limits.countHandshake(socket)) socket.destroy();
     else tlsServerFor(credentials).emit("connection", socket);

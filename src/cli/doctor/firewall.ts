@@ -1,13 +1,12 @@
 // Lists the ports that a firewall must allow. Only another machine can tell whether they are open,
 // so `daemon/neighbour-check.ts` tries the dashboard's ports from the other Pis.
 
-import { splitListen } from "#base/id";
+import { reachOf, splitListen } from "#base/id";
 import type { Config } from "#config/config";
 import { type Finding, fine } from "#doctor/finding";
 
 const HTTP_PORT = 80;
 const MDNS_PORT = 5353;
-const LOOPBACK = /^(127\.|::1$|localhost$)/;
 
 /** Names the ports that other hosts connect to. Returns no finding if there are none. */
 export function describeFirewallPorts({ mesh, api, isInstalled }: Config): readonly Finding[] {
@@ -31,5 +30,5 @@ function findExposedPort(listen: string | undefined): number[] {
   if (listen === undefined) return [];
 
   const { host, port } = splitListen(listen);
-  return port === 0 || LOOPBACK.test(host) ? [] : [port];
+  return port === 0 || reachOf(host) === "loopback" ? [] : [port];
 }
