@@ -41,7 +41,7 @@ import type { TableSet } from "./tables/table-set.ts";
  */
 const PARTING_ENTRIES_MAX = 64;
 /** How long we keep a removed node's connection open, so that it can learn of its removal. */
-const REMOVAL_NOTICE_MS = SECOND_MS;
+export const REMOVAL_NOTICE_MS = SECOND_MS;
 /**
  * How long we leave a configured address alone after it has answered, because the overlay now knows
  * the node there. We do dial it again later, in case another node has taken over the address.

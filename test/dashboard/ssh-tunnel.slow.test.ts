@@ -1,4 +1,4 @@
-// Follows "Sign in safely on a shared network" in docs/security.md, with OpenSSH.
+// Follows "Sign in through an SSH tunnel" in docs/security.md, with OpenSSH.
 
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";

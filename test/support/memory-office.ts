@@ -181,6 +181,7 @@ export class MemoryPi {
       updater: this.updater,
       meshId: process.trust?.mesh.id ?? SIM_OFFICE_ID,
       secrets: fakeSecrets(`${host.name} ${office.pis.indexOf(this)} ${this.starts++}`),
+      certificates: office.certificates,
       setupCode: {
         read: () => this.setupCode,
         delete: () => {
@@ -401,6 +402,8 @@ export class MemoryOffice {
   urlsOf = (pi: MemoryPi) => [`http://192.0.2.${this.pis.indexOf(pi) + 1}:8080`];
   /** Replaces the simulator's fast hash in the features. Set it before the Pis are added. */
   hash: BareNode["hash"] | undefined;
+  /** Set it before the Pis are added, to let them make HTTPS certificates. */
+  certificates: BareNode["certificates"];
   /** How the host of a new Pi differs from the others. */
   traitsOf = (_name: string): HostTraits => ({});
   readonly features: readonly Feature[];

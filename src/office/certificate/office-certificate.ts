@@ -4,9 +4,10 @@
 import type { Change } from "#base/change";
 import { oncePer } from "#base/once-per";
 import type { Service } from "#base/service";
-import { messageOf } from "#base/time/deadline";
+import { messageOf, pause } from "#base/time/deadline";
 import { SECOND_MS } from "#base/time/time";
 import type { FeatureContext, TlsCredentials } from "#feature/feature";
+import { REMOVAL_NOTICE_MS } from "#mesh/driver";
 import { newId } from "../access/credentials.ts";
 import { certificateTable, type StoredCertificate } from "./tables.ts";
 
@@ -46,8 +47,17 @@ export class OfficeCertificate implements Service {
       .map(({ key }) => certificateTable.change(key));
   }
 
+  /**
+   * Makes the certificate that follows a withdrawal. A removed Pi still receives new entries for a
+   * moment, so this waits until every Pi has disconnected it.
+   */
+  async replace(): Promise<void> {
+    await pause(this.context.timers, 2 * REMOVAL_NOTICE_MS);
+    await this.mintIfMissing();
+  }
+
   /** Makes a certificate unless the office has one. The next check repeats a failed attempt. */
-  async mintIfMissing(): Promise<void> {
+  private async mintIfMissing(): Promise<void> {
     const { certificates, counters, mesh } = this.context;
     if (certificates === undefined || mesh.isForgotten) return;
     if (this.state === "minting" || this.current() !== undefined) return;

@@ -26,7 +26,7 @@ test("only root on the first Pi gets the setup link", async (context) => {
   const { first, second } = await newOffice(context);
   const admin = await first.createToken({ name: "CI", role: "admin" });
 
-  assert.equal((await accessOn(first)).setup_link, `http://192.0.2.1:8080/#setup=${CODE}`);
+  assert.equal((await accessOn(first)).setup_link, `http://localhost:8080/#setup=${CODE}`);
   assert.equal((await accessOn(second)).setup_link, undefined);
   for (const sender of [VISITOR, { from: "machine" }, { from: "elsewhere" }, admin] as const) {
     assert.equal((await accessOn(first, sender)).setup_link, undefined);
