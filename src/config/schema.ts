@@ -110,12 +110,12 @@ const api = v.pipe(
     listen: withDefault(
       listen("[::]:8080", "may-be-off"),
       "[::]:8080",
-      "The address and port of the dashboard and the HTTP API. `[::]` means all IPv4 and " +
-        'IPv6 addresses. Use `""` to turn the dashboard and the API off.',
+      "The address and port of the dashboard and the API, for both HTTP and HTTPS. `[::]` means " +
+        'all IPv4 and IPv6 addresses. Use `""` to turn the dashboard and the API off.',
     ),
     https: optional(
       https,
-      "Serves the dashboard and the HTTP API over HTTPS, using your own certificate.",
+      "Serves the dashboard and the API on a further port, with your own HTTPS certificate.",
     ),
     office_name: withDefault(
       officeHost,
