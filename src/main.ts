@@ -100,6 +100,8 @@ export async function main(): Promise<void> {
       const node = { dataDir: config.dataDir, name: config.node.name, configPath, version };
       return orThrow(await backUp({ ...options, ...node, wallMs: clock.wallMs() }));
     },
+    saveBackup: async (options, download) =>
+      orThrow(await (await import("#daemon/backup/save")).saveDownload(options, download)),
     restore: async (path, dataDir, over) =>
       orThrow(await (await import("#daemon/backup/restore")).restore(path, dataDir, over)),
   });

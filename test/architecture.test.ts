@@ -80,6 +80,7 @@ const IMPURE_FILES = [
   "src/base/built-file.ts",
   "src/base/language/catalogue-files.ts",
   "src/base/optional-file.ts",
+  "src/base/read-in-parts.ts",
   "src/base/network/authorities.ts",
   "src/base/network/dispatcher.ts",
   "src/base/network/distant-servers.ts",
@@ -101,7 +102,7 @@ const IMPURE_FILES = [
 const IMPURE = [
   /from "node:/,
   // These libraries only check and convert values.
-  /from "(?![.#]|node:| \+|(?:valibot|i18next|csv-(?:parse|stringify)\/sync|ipaddr\.js|@scure\/base|temporal-polyfill)")[^"]+"/,
+  /from "(?![.#]|node:| \+|(?:valibot|i18next|csv-(?:parse|stringify)\/sync|ipaddr\.js|@scure\/base|temporal-polyfill|yaml)")[^"]+"/,
   /\bDate\.now\b|\bTemporal\.Now\b|\bnew Date\(\)/,
   /\bMath\.random\b/,
   /\b(setTimeout|setInterval|queueMicrotask|fetch)\(/,

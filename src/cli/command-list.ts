@@ -96,7 +96,7 @@ export const COMMAND_LIST: Readonly<Record<string, readonly ListedCommand[][]>> 
   ],
   "This computer": [
     inFile(() => import("./commands/machine/backup.ts"), {
-      backup: "back up or restore this Pi's data and private key",
+      backup: "back up or restore a Pi's data and private key",
     }),
     inFile(() => import("./commands/machine/doctor.ts"), {
       doctor: "check this computer for problems and suggest fixes",

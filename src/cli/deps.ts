@@ -2,11 +2,13 @@
 
 import type { Config, Surroundings } from "#config/config";
 import type { Loaded } from "#config/load";
-import type { BackupDocument, BackupJob } from "#daemon/backup/back-up";
+import type { BackupJob } from "#daemon/backup/back-up";
 import type { RestoreDocument, RestoreOver } from "#daemon/backup/restore";
+import type { BackupDocument, SaveOptions } from "#daemon/backup/save";
 import type { Joined, JoinOptions } from "#daemon/join";
 import type { NodeRunOptions } from "#daemon/service/run-service";
 import type { DemoOptions } from "#demo/demo";
+import type { StreamedFile } from "#feature/operation";
 
 /**
  * Gives commands access to the terminal, the environment and this machine's node. `main.ts` passes
@@ -34,6 +36,8 @@ export interface CliDeps extends Surroundings {
   runDemo(options: DemoOptions): Promise<number>;
   joinOffice(config: Config, options: JoinOptions): Promise<Joined>;
   backup(loaded: Loaded, options: BackupRequest): Promise<BackupDocument>;
+  /** Checks and saves the backup that `download` fetches from a Pi. */
+  saveBackup(options: SaveOptions, download: () => Promise<StreamedFile>): Promise<BackupDocument>;
   restore(path: string, dataDir: string, ifDataExists: RestoreOver): Promise<RestoreDocument>;
 }
 

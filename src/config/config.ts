@@ -30,6 +30,8 @@ export interface Config extends Omit<Settings, "node" | "data" | "log" | "accept
   /** This is "name" if the file doesn't set `node.room`, so the room is named after the node. */
   readonly roomSource: "configured" | "name";
   readonly dataDir: string;
+  /** The path of the configuration file, if there is one. A backup includes that file. */
+  readonly filePath?: string;
   /**
    * The folder with the updater's packages and status. Root owns it, and the node only reads it.
    */

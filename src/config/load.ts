@@ -46,7 +46,7 @@ export async function loadConfig(options: LoadOptions): Promise<Result<Loaded, r
   if (!checked.ok) return checked;
 
   const config = completeConfig(checked.value, options, options.dataDir);
-  return ok({ config, path, warnings });
+  return ok({ config: { ...config, filePath: path }, path, warnings });
 }
 
 /**

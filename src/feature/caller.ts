@@ -91,6 +91,7 @@ export type AuditedAction =
   | "session-ended"
   | "pi-joined"
   | "backup"
+  | "backup-download"
   | "export"
   | "import"
   | "device-replaced"

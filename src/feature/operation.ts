@@ -50,6 +50,13 @@ export function orRefuse<T>(result: Result<T, WriteRefusal>): T {
   throw new Refused(status, withCodes(detail, codes), errors);
 }
 
+/** A file of any size, which is only read as fast as its receiver takes it. */
+export interface StreamedFile {
+  /** The file's size in bytes. */
+  readonly length: number;
+  readonly content: AsyncIterable<Uint8Array>;
+}
+
 /** A response that is already encoded, such as an image, or that needs a status of its own. */
 export class Encoded {
   constructor(
@@ -59,8 +66,11 @@ export class Encoded {
     readonly http: {
       readonly status?: number;
       readonly headers?: Readonly<Record<string, string>>;
-      /** A file to stream instead of `body`. `length` is its size in bytes. */
-      readonly file?: { readonly path: string; readonly length: number };
+      /**
+       * Provides a file to stream instead of `body`, or throws `Refused`. It isn't called for a HEAD
+       * request. `ended` aborts when the file has been sent, or the client has gone.
+       */
+      readonly openFile?: (ended: AbortSignal) => Promise<StreamedFile>;
       /** The text that follows `body`. Each part is computed when the client is ready for it. */
       readonly rest?: AsyncIterableIterator<string>;
     } = {},

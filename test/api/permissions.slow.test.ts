@@ -91,6 +91,7 @@ const ROWS: Readonly<Record<string, keyof typeof RESULTS>> = {
   "POST /v1/updates/rollout": "adminWrite",
   "POST /v1/updates/rollout/resume": "adminWrite",
   "DELETE /v1/updates/rollout": "adminWrite",
+  "GET /v1/backup": "adminRead",
   "POST /v1/backup": "root",
 
   // Rooms

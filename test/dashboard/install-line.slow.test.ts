@@ -6,7 +6,7 @@ import test from "node:test";
 import { keepPackage, skipWithoutDpkg, withUpdateFolder } from "../support/kept-package.ts";
 import { RealOffice } from "../support/real-office.ts";
 import { launch, skip as skipWithoutBrowser } from "./chromium.ts";
-import { openSignedIn } from "./sign-in.ts";
+import { openSignedIn, WARNING_ACCEPTED } from "./sign-in.ts";
 
 const skip = skipWithoutBrowser || skipWithoutDpkg;
 
@@ -27,8 +27,11 @@ test("an administrator chooses the Pi from which the install command downloads t
 
   const browser = await launch();
   context.after(() => browser.close());
-  const page = await browser.newPage({ locale: "en-GB" });
-  await openSignedIn(page, `${lab.api}/#/add-pi`, olivia);
+  const page = await browser.newPage({ locale: "en-GB", ...WARNING_ACCEPTED });
+  const origin = String(lab.api).replace("http:", "https:");
+  const askedOrigins = new Set<string>();
+  page.on("request", (request) => askedOrigins.add(new URL(request.url()).origin));
+  await openSignedIn(page, `${origin}/#/add-pi`, olivia);
   const choose = (label: string) =>
     page.getByLabel("Download Watercooler from").selectOption({ label });
   const line = page.locator("code", { hasText: "curl" });
@@ -41,4 +44,5 @@ test("an administrator chooses the Pi from which the install command downloads t
   for (const part of [hash, `${hall.api}/v1/packages/`, " --join "]) {
     assert.ok(text.includes(part), text);
   }
+  assert.deepEqual([...askedOrigins], [origin], "a browser accepts the certificate at one address");
 });

@@ -106,7 +106,7 @@ test("through an ssh tunnel, an administrator signs in and adds a Pi", {
   // The page must not contact the other Pi outside the tunnel, because an attacker could respond
   // with the hash of their own package.
   await source.selectOption({ label: "pi-1" });
-  await page.getByText("Your browser can't reach “pi-1”").waitFor();
+  await page.getByText("“pi-1” doesn't have an installation package").waitFor();
   await screenshot(page, "through-ssh");
 
   // An attacker could also cut the tunnel and impersonate a Pi, so the page must not fall back to a

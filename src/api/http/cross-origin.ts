@@ -29,7 +29,7 @@ export interface OfficeNames {
  */
 const CORS: FastifyCorsOptions = {
   methods: ["GET", "POST", "PUT", "PATCH", "DELETE"],
-  exposedHeaders: ["Date", "Retry-After", "ETag", "Location"],
+  exposedHeaders: ["Date", "Retry-After", "ETag", "Location", "Content-Disposition"],
   maxAge: 600,
   // Let preflight requests continue, so that the rate and Host checks apply to them too.
   preflightContinue: true,

@@ -2,9 +2,8 @@
 // and is then validated and run by `callOperation`.
 
 import { once } from "node:events";
-import { createReadStream } from "node:fs";
 import type { ServerResponse } from "node:http";
-import { finished } from "node:stream";
+import { finished, Readable } from "node:stream";
 import type { FastifyReply, FastifyRequest, RouteOptions } from "fastify";
 import { visibleJson } from "#base/text/visible-text";
 import type { Caller } from "#feature/caller";
@@ -74,7 +73,11 @@ export function operationRoute(
           headers: request.headers,
         };
         const result = await callOperation(route, input, caller, context);
-        sendResult(reply.code(operation.status), result, downloads);
+        reply.code(operation.status).header("Cache-Control", "no-store");
+        if (result instanceof Encoded && result.http.openFile)
+          return sendFile(reply, result, ended.signal);
+
+        sendResult(reply, result, downloads);
         // A download has its own limits, so it doesn't hold up its client's charts.
         if (result instanceof Encoded && result.http.rest) ended.abort("streaming");
       });
@@ -97,18 +100,25 @@ export function callerOf(request: FastifyRequest): Caller {
 
 function sendResult(reply: FastifyReply, result: unknown, downloads: Downloads): FastifyReply {
   const { statusCode } = reply;
-  reply.header("Cache-Control", "no-store");
   if (statusCode === 204) return reply.send();
 
   const { type, body, http } =
     result instanceof Encoded ? result : encodedJson(visibleJson(result), statusCode);
-  const { status = statusCode, headers = {}, file, rest } = http;
+  const { status = statusCode, headers = {}, rest } = http;
   const bytes = Buffer.isBuffer(body) ? body : Buffer.from(body);
   const { clientKey = "" } = callerOf(reply.request);
   const payload = rest ? downloads.start(reply, clientKey, bytes, rest) : bytes;
   if (rest === undefined) downloads.countUntilRead(reply, bytes.length);
 
-  reply.code(status).type(type).headers(headers);
-  if (file === undefined) return reply.send(payload);
-  return reply.header("Content-Length", file.length).send(createReadStream(file.path));
+  return reply.code(status).type(type).headers(headers).send(payload);
+}
+
+async function sendFile(reply: FastifyReply, { type, http }: Encoded, ended: AbortSignal) {
+  // Fastify would read the whole file for a HEAD request, only to discard it.
+  const file = reply.request.method === "HEAD" ? undefined : await http.openFile?.(ended);
+  if (file !== undefined) reply.header("Content-Length", file.length);
+
+  const content = Readable.from(file?.content ?? [], { objectMode: false });
+  reply.type(type).headers(http.headers ?? {});
+  reply.send(content);
 }

@@ -4,25 +4,14 @@
 // and their checksums. It isn't compressed, so it can never unpack to more than its own size.
 
 import { createHash } from "node:crypto";
-import {
-  createReadStream,
-  createWriteStream,
-  fchownSync,
-  openSync,
-  readSync,
-  renameSync,
-  rmSync,
-  statSync,
-  type WriteStream,
-  writeFileSync,
-} from "node:fs";
-import { dirname, join } from "node:path";
-import { pipeline } from "node:stream/promises";
-import { create, Parser, type ReadEntry } from "tar";
+import { openSync, readSync, statSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { Header, Parser, type ReadEntry } from "tar";
 import * as v from "valibot";
+import { readInParts } from "#base/read-in-parts";
 import { err, ok, type Result } from "#base/result";
 import { parseJson } from "#base/text/json";
-import { syncToDisk } from "#trust/keys/identity";
+import type { StreamedFile } from "#feature/operation";
 import { explainOlderData } from "#trust/members/membership-file";
 import { isBackedUp } from "./data-files.ts";
 
@@ -37,6 +26,10 @@ const TEXT_FILES = [MANIFEST_FILE, SUMS_FILE, CONFIG_FILE];
 /** The size limit for files that are read into memory. A configuration file is at most 64 KiB. */
 const TEXT_BYTES_MAX = 1024 * 1024;
 const CHUNK_BYTES = 1024 * 1024;
+/** A tar archive consists of blocks of this size, and ends with two empty ones. */
+const BLOCK_BYTES = 512;
+const END_BYTES = 2 * BLOCK_BYTES;
+const SHA256_DIGITS = 64;
 export const OWNER_ONLY = 0o600;
 
 const OLDER_BACKUP = explainOlderData("This backup");
@@ -50,85 +43,58 @@ const manifestSchema = v.object({
 
 type BackupManifest = v.InferOutput<typeof manifestSchema>;
 
-export interface PackOptions {
-  readonly signal: AbortSignal;
-  /** Called repeatedly while the file is written. */
-  progress(doneBytes: number, totalBytes: number): void;
-}
-
-/** The numeric IDs of a user and their group. */
-export interface FileOwner {
-  readonly uid: number;
-  readonly gid: number;
-}
+/** A backup's manifest, and the names of its data files. */
+type BackupContents = BackupManifest & { readonly files: readonly string[] };
 
 /**
- * Writes a temporary file, and renames it to `path` only if `write` succeeds. Only the file's owner
- * can read it, and that is the current user by default. Rejects on file system errors.
+ * Packs the named files of a folder, followed by their checksums. Each file is read once, while the
+ * archive is being read, so it must not change until then. Follows symbolic links. Throws file
+ * system errors.
  */
-export async function writeAtomically<T>(
-  path: string,
-  write: (file: WriteStream) => Promise<Result<T>>,
-  owner?: FileOwner,
-): Promise<Result<T>> {
-  const tempPath = `${path}.part`;
-  // Never reuse an existing file, which could have other permissions or be a symbolic link.
-  rmSync(tempPath, { force: true });
-  const fd = openSync(tempPath, "wx", OWNER_ONLY);
-  const file = createWriteStream(tempPath, { fd });
+export function pack(folder: string, names: readonly string[]): StreamedFile {
+  const files = names.map((name) => {
+    const { size, mtime } = statSync(join(folder, name));
+    return { name, size, mtime };
+  });
+  const sumsBytes = names.map((name) => sumLine("0".repeat(SHA256_DIGITS), name)).join("").length;
 
-  try {
-    if (owner !== undefined) changeOwner(fd, owner);
-    const written = await write(file);
-    if (!written.ok) return written;
+  async function* writeEntries() {
+    let sums = "";
+    for (const { name, size, mtime } of files) {
+      const hash = createHash("sha256");
+      yield headerOf(name, size, mtime);
+      for await (const chunk of readInParts(join(folder, name))) {
+        hash.update(chunk);
+        yield chunk;
+      }
+      yield Buffer.alloc(paddingBytes(size));
+      sums += sumLine(hash.digest("hex"), name);
+    }
 
-    syncToDisk(tempPath);
-    renameSync(tempPath, path);
-    syncToDisk(dirname(path));
-    return written;
-  } finally {
-    file.destroy();
-    rmSync(tempPath, { force: true });
+    yield headerOf(SUMS_FILE, sumsBytes, files[0]?.mtime ?? new Date(0));
+    yield Buffer.concat([Buffer.from(sums), Buffer.alloc(paddingBytes(sumsBytes) + END_BYTES)]);
   }
+
+  // The length is known in advance, so that a download can show its progress, and so that every
+  // client notices if it breaks off.
+  const sizes = [...files.map(({ size }) => size), sumsBytes];
+  const length = sizes.reduce((sum, size) => sum + BLOCK_BYTES + size + paddingBytes(size), 0);
+  return { length: length + END_BYTES, content: writeEntries() };
 }
 
-function changeOwner(fd: number, { uid, gid }: FileOwner): void {
-  try {
-    fchownSync(fd, uid, gid);
-  } catch {
-    // FAT on a USB stick and some network drives have no owners, but can still hold a backup.
-  }
+/** Returns the block that precedes a file. Once it is extracted, only its owner can read the file. */
+function headerOf(path: string, size: number, mtime: Date): Buffer {
+  const block = Buffer.alloc(BLOCK_BYTES);
+  new Header({ path, size, mtime, type: "File", mode: OWNER_ONLY }).encode(block);
+  return block;
 }
 
-/**
- * Writes the named files from a folder into an archive, followed by their checksums. Follows
- * symbolic links. Rejects on file system errors.
- */
-export async function pack(
-  folder: string,
-  names: readonly string[],
-  file: WriteStream,
-  { signal, progress }: PackOptions,
-): Promise<void> {
-  let sums = "";
-  let totalBytes = 0;
-  for (const name of names) {
-    const hash = createHash("sha256");
-    await pipeline(createReadStream(join(folder, name)), hash, { signal });
-    sums += `${hash.digest("hex")}  ${name}\n`;
-    totalBytes += statSync(join(folder, name)).size;
-  }
-  writeFileSync(join(folder, SUMS_FILE), sums, { flag: "wx" });
+function paddingBytes(size: number): number {
+  return (BLOCK_BYTES - (size % BLOCK_BYTES)) % BLOCK_BYTES;
+}
 
-  // Replace the permissions of each archived file, so that only its owner can read it.
-  const onWriteEntry = ({ stat }: { readonly stat?: { mode: number } }) => {
-    if (stat !== undefined) stat.mode = (stat.mode & ~0o777) | OWNER_ONLY;
-  };
-  const options = { cwd: folder, follow: true, strict: true, portable: true, jobs: 1 };
-
-  file.on("drain", () => progress(file.bytesWritten, totalBytes));
-  const tar = create({ ...options, maxReadSize: CHUNK_BYTES, onWriteEntry }, [...names, SUMS_FILE]);
-  await pipeline(tar, file, { signal });
+function sumLine(sha256: string, name: string): string {
+  return `${sha256}  ${name}\n`;
 }
 
 /** A backup that is open for reading. */
@@ -154,7 +120,7 @@ export function openArchive(path: string): Result<Archive> {
  * Verifies the names and checksums of all files in a backup, and returns its manifest. If `folder`
  * is given, it must be empty, and the data files are also extracted into it.
  */
-export function readArchive({ path, file }: Archive, folder?: string): Result<BackupManifest> {
+export function readArchive({ path, file }: Archive, folder?: string): Result<BackupContents> {
   try {
     // By file name: the content of each text file, and the checksum line of every file.
     const texts = new Map<string, Buffer>();
@@ -169,7 +135,7 @@ export function readArchive({ path, file }: Archive, folder?: string): Result<Ba
       const target = folder !== undefined && isBackedUp(name) ? join(folder, name) : undefined;
       if (target !== undefined) writeFileSync(target, "", { flag: "wx", mode: OWNER_ONLY });
 
-      entry.on("end", () => sums.set(name, `${hash.digest("hex")}  ${name}\n`));
+      entry.on("end", () => sums.set(name, sumLine(hash.digest("hex"), name)));
       entry.on("data", (chunk) => {
         hash.update(chunk);
         if (target !== undefined) writeFileSync(target, chunk, { flag: "a" });
@@ -186,7 +152,7 @@ export function readArchive({ path, file }: Archive, folder?: string): Result<Ba
     if ([...sums.values()].join("") !== String(texts.get(SUMS_FILE))) {
       throw new Error("the file is damaged (wrong checksum)");
     }
-    return manifest;
+    return ok({ ...manifest.value, files: [...sums.keys()].filter(isBackedUp).sort() });
   } catch (error) {
     const { message, syscall } = error as NodeJS.ErrnoException;
     if (message === OLDER_BACKUP) return err(message);

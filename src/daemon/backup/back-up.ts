@@ -7,44 +7,26 @@
 import { randomBytes } from "node:crypto";
 import {
   existsSync,
-  lstatSync,
   mkdtempSync,
   readFileSync,
   rmSync,
   symlinkSync,
   type WriteStream,
-  writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join, resolve } from "node:path";
-import { ExitError } from "#base/exit";
+import { join, resolve } from "node:path";
 import { err, ok, type Result } from "#base/result";
-import { asSentence } from "#base/text/as-sentence";
 import type { Millis } from "#base/time/time";
-import { unusable } from "#mesh/store/check";
 import { STORE_FILE } from "#mesh/store/header";
 import { acquireLock } from "#mesh/store/lock";
 import { identityFromPem, KEY_FILE } from "#trust/keys/identity";
 import { checkDataFormat } from "#trust/members/membership-file";
-import {
-  CONFIG_FILE,
-  type FileOwner,
-  FORMAT,
-  MANIFEST_FILE,
-  OWNER_ONLY,
-  type PackOptions,
-  pack,
-  writeAtomically,
-} from "./archive.ts";
-import { asOwner, COPIES_PREFIX, HISTORY_FILE, isBackedUp, namesIn } from "./data-files.ts";
+import { completeCopies, packBackup } from "./contents.ts";
+import { asOwner, COPIES_PREFIX, isBackedUp, isHistory, namesIn } from "./data-files.ts";
+import { type BackupDocument, type SaveOptions, saveBackup, writeContent } from "./save.ts";
 import type { BackupBody } from "./schemas.ts";
 
-export interface BackupJob extends PackOptions {
-  /** The path of the backup file to write. */
-  readonly path: string;
-  /** The owner of the backup file. The default is the current user. */
-  readonly owner?: FileOwner | undefined;
-  readonly overwrite: "refuse" | "replace";
+export interface BackupJob extends SaveOptions {
   readonly history: "with" | "without";
   readonly dataDir: string;
   /** The node's configuration file. Undefined if the node uses the defaults. */
@@ -57,45 +39,14 @@ export interface BackupJob extends PackOptions {
   askForCopies(request: BackupBody): Promise<void>;
 }
 
-/** The document that `backup --json` prints. */
-export interface BackupDocument {
-  readonly file: string;
-  readonly id: string;
-  readonly made_at: string;
-  readonly bytes: number;
-  readonly files: readonly string[];
-}
-
 /** Backs up a running or stopped node. It never leaves an incomplete file at `path`. */
-export async function backUp(job: BackupJob): Promise<Result<BackupDocument>> {
-  const { dataDir, path, configPath } = job;
-  // The finished backup is renamed to `path`, which would replace a device such as /dev/sda.
-  if (existsSync(path) && !lstatSync(path).isFile()) {
-    return err(`${path} is not a regular file. Specify a file name, such as pi.backup.`);
-  }
-  if (!existsSync(dirname(path))) {
-    return err(`Can't find the folder ${dirname(path)}. Create it, or choose another folder.`);
-  }
-  if (job.overwrite === "refuse" && existsSync(path)) {
-    return err(`${path} already exists. Choose another file name, or add --force to overwrite it.`);
-  }
-
-  try {
+export function backUp(job: BackupJob): Promise<Result<BackupDocument>> {
+  const { dataDir, configPath } = job;
+  return saveBackup(job, (file) => {
     const config = configPath === undefined ? undefined : readFileSync(configPath);
-    return await writeAtomically(
-      path,
-      // Under sudo, `asOwner` switches to the user who owns the data folder.
-      (file) => asOwner(dataDir, () => packNode(job, config, file)),
-      job.owner,
-    );
-  } catch (error) {
-    if (error instanceof ExitError) throw error;
-    return err(
-      job.signal.aborted
-        ? "The command was interrupted."
-        : `Can't write the backup. ${asSentence((error as Error).message)}`,
-    );
-  }
+    // Under sudo, `asOwner` switches to the user who owns the data folder.
+    return asOwner(dataDir, () => packNode(job, config, file));
+  });
 }
 
 async function packNode(
@@ -103,7 +54,7 @@ async function packNode(
   config: Buffer | undefined,
   out: WriteStream,
 ): Promise<Result<BackupDocument>> {
-  const { dataDir, path, name, version } = job;
+  const { dataDir, path, name, version, wallMs } = job;
   const id = readNodeId(dataDir);
   if (!id.ok) return id;
   const format = checkDataFormat(dataDir);
@@ -126,16 +77,9 @@ async function packNode(
       await copyRunningNodeFiles(job, folder, copiesId);
     }
 
-    const files = namesIn(folder).filter(isBackedUp);
-    const made_at = new Date(job.wallMs).toISOString();
-    const manifest = { format: FORMAT, made_at, version, node: { id: id.value, name } };
-    addFile(folder, MANIFEST_FILE, `${JSON.stringify(manifest, undefined, 2)}\n`);
-    if (config !== undefined) addFile(folder, CONFIG_FILE, config);
-
-    const textFiles = [MANIFEST_FILE, ...(config === undefined ? [] : [CONFIG_FILE])];
-    // Pack the history last, because it can take minutes.
-    const names = [...files.filter((file) => !isHistory(file)), ...files.filter(isHistory)];
-    await pack(folder, [...textFiles, ...names], out, job);
+    const backup = packBackup(folder, { node: { id: id.value, name }, version, wallMs, config });
+    await writeContent(backup, out, job);
+    const { made_at, files } = backup;
     return ok({ file: path, id: id.value, made_at, bytes: out.bytesWritten, files });
   } finally {
     rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
@@ -161,21 +105,7 @@ async function copyRunningNodeFiles(job: BackupJob, folder: string, id: string):
         "with --node.",
     );
   }
-  // Open the copied database to check that it could be restored.
-  const problem = unusable(join(folder, STORE_FILE));
-  if (problem !== undefined) throw new Error(`${problem} Restart the Pi and try again.`);
-
-  for (const file of namesIn(dataDir).filter(isBackedUp)) {
-    if (!file.includes(".db")) addFile(folder, file, readFileSync(join(dataDir, file)));
-  }
-}
-
-function addFile(folder: string, name: string, content: string | Buffer): void {
-  writeFileSync(join(folder, name), content, { flag: "wx", mode: OWNER_ONLY });
-}
-
-function isHistory(file: string): boolean {
-  return file.startsWith(HISTORY_FILE);
+  completeCopies(dataDir, folder);
 }
 
 function readNodeId(dataDir: string): Result<string> {

@@ -19,6 +19,10 @@ export function isBackedUp(name: string): boolean {
   return BACKED_UP.test(name);
 }
 
+export function isHistory(name: string): boolean {
+  return name.startsWith(HISTORY_FILE);
+}
+
 /** Lists the node's files in a data folder. A restore must replace all of them. */
 export function dataFilesIn(dataDir: string): readonly string[] {
   return namesIn(dataDir).filter(

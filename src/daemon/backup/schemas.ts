@@ -1,6 +1,14 @@
-// The request and response with which the backup command asks a node to copy its databases.
+// The query of a backup's download, and the request and response with which the backup command asks
+// a node to copy its databases.
 
 import * as v from "valibot";
+import { optionalField } from "#feature/fields";
+
+const history = v.picklist(["with", "without"]);
+
+export const backupQuery = v.strictObject({
+  history: optionalField(history, "Set this to `without` to leave out past readings."),
+});
 
 export const backupBody = v.pipe(
   v.strictObject({
@@ -12,7 +20,7 @@ export const backupBody = v.pipe(
           "data folder.",
       ),
     ),
-    history: v.picklist(["with", "without"]),
+    history,
   }),
   v.examples([{ id: "5f0c2a9d41b7e836", history: "with" }]),
 );

@@ -9,16 +9,16 @@ import type { InstallerDocument } from "#trust/members/schemas";
 import { packageLine, releaseLine } from "#trust/members/shared/install-line";
 import type { LiveOffice } from "../connection/office.ts";
 import { ReadStatus } from "../connection/read-status.tsx";
-import { apiFetch, resultOf } from "../connection/requests.ts";
-import { askedOrigin, originOf } from "../connection/serving-pi.ts";
 import { useRead } from "../connection/use-read.ts";
 import { Choice, Copyable } from "../forms/forms.tsx";
 import type { Option } from "../parts/controls.tsx";
-import { Loading } from "../parts/layout.tsx";
 import { useTexts } from "../texts/locale.ts";
 
 /** The value of the option for the published release. The other options are the IDs of Pis. */
 const RELEASE = "";
+const INSTALLER_PATH = "/v1/installer";
+/** A Pi that has just been installed or updated publishes its package a few seconds later. */
+const REFRESH_MS = 5_000;
 
 interface InstallLineProps {
   readonly office: LiveOffice;
@@ -29,7 +29,7 @@ interface InstallLineProps {
 export function InstallLine({ office, code }: InstallLineProps) {
   const t = useTexts("access");
   // Load the download sources from the "serving" Pi, which the dashboard is connected to.
-  const read = useInstaller(askedOrigin());
+  const read = useRead<InstallerDocument>(INSTALLER_PATH);
   const servingInstaller = read.data;
   const [chosenSource, chooseSource] = useState<string>();
   if (servingInstaller === undefined) return <ReadStatus read={read} what="installer" />;
@@ -40,8 +40,6 @@ export function InstallLine({ office, code }: InstallLineProps) {
   const defaultPiId = code === undefined ? findNewestPi(office) : office.self.id;
   const source = chosenSource ?? (releaseCommand ? RELEASE : defaultPiId);
   const pi = office.nodes.get(source);
-  const originFor = (node: NodeDocument) =>
-    node.id === servingInstaller.node ? askedOrigin() : originOf(node);
   const options = [...office.nodes.values()]
     .filter((node) => node.state === "online" || node === pi)
     .sort((left, right) => left.name.localeCompare(right.name))
@@ -55,7 +53,7 @@ export function InstallLine({ office, code }: InstallLineProps) {
           <Choice label={t("takeFrom")} options={options} value={source} choose={chooseSource} />
         </div>
       )}
-      {pi && <CommandFromPi key={source} pi={pi} origin={originFor(pi)} code={code} />}
+      {pi && <CommandFromPi key={source} pi={pi} code={code} />}
       {!pi && releaseCommand && <Command line={releaseCommand} code={code} />}
     </>
   );
@@ -72,20 +70,16 @@ function findNewestPi({ nodes, self }: LiveOffice): string {
 
 interface CommandFromPiProps {
   readonly pi: NodeDocument;
-  /** The address at which this browser reaches the Pi, if there is one. */
-  readonly origin: string | undefined;
   readonly code: string | undefined;
 }
 
-function CommandFromPi({ pi, origin, code }: CommandFromPiProps) {
+function CommandFromPi({ pi, code }: CommandFromPiProps) {
   const t = useTexts("access");
-  const { data: installer, failure } = useInstaller(origin);
-  if (origin && !installer && !failure) return <Loading />;
+  const path = `${INSTALLER_PATH}?node=${encodeURIComponent(pi.id)}`;
+  const read = useRead<InstallerDocument>(path, { everyMs: REFRESH_MS });
+  if (read.data === undefined) return <ReadStatus read={read} what="installer" />;
 
-  // Check which Pi responded, because its IP address may now belong to a different Pi.
-  if (installer?.node !== pi.id) return <p role="alert">{t("sourceSilent", { pi: pi.name })}</p>;
-
-  const line = packageLine(installer, code);
+  const line = packageLine(read.data, code);
   if (line === undefined) return <p>{t("noPackage", { pi: pi.name })}</p>;
   return <Command line={line} code={code} />;
 }
@@ -98,13 +92,4 @@ function Command({ line, code }: { readonly line: string; readonly code: string 
       <Copyable text={line} />
     </>
   );
-}
-
-/** Loads the installer's details from the Pi at `origin`, if that Pi has a usable address. */
-function useInstaller(origin = "") {
-  const path = "/v1/installer";
-  return useRead<InstallerDocument>(origin + path, {
-    isPaused: origin === "",
-    load: (signal) => resultOf(apiFetch(path, { origin, signal })),
-  });
 }

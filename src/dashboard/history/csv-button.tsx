@@ -2,6 +2,7 @@
 // fetched by script, because a plain link can't send the user's token.
 
 import { useState } from "preact/hooks";
+import { saveFile } from "../browser/save-file.ts";
 import { apiFetch, blobOf, errorText } from "../connection/requests.ts";
 import { SmallButton } from "../parts/controls.tsx";
 import { useLocale, useTexts } from "../texts/locale.ts";
@@ -24,11 +25,7 @@ export function useCsvDownload() {
     setBusy(false);
     if (!file.ok) return setError(errorText(file, t));
 
-    const link = document.createElement("a");
-    link.href = URL.createObjectURL(file.document);
-    link.download = `${name}.csv`;
-    link.click();
-    URL.revokeObjectURL(link.href);
+    saveFile(file.document, `${name}.csv`);
   };
 
   return { save, isBusy, error };

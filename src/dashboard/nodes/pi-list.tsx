@@ -1,5 +1,5 @@
 // The Pis page, which shows all Pis in a table and in a picture of the mesh, followed by the
-// settings for updates.
+// settings for updates and the downloads of backups.
 
 import { trueFirst } from "../browser/sorting.ts";
 import "./pis.css";
@@ -22,6 +22,7 @@ import { useLocale, useTexts } from "../texts/locale.ts";
 import { UpdateNews } from "../updates/update-news.tsx";
 import { UpdateSettings } from "../updates/update-settings.tsx";
 import { useUpdates } from "../updates/use-updates.ts";
+import { Backups } from "./backups.tsx";
 
 /**
  * How many characters of the digest to show. The digest is a hash of a Pi's copy of the office's
@@ -124,6 +125,7 @@ export function PiList({ office }: { office: LiveOffice }) {
       {pis.length <= 1 && <p class="note">{tCommon("noOtherPis")}</p>}
       {!isPictureFirst && picture}
       <UpdateSettings office={office} read={updates} />
+      <Backups office={office} />
       <Details office={office} />
     </div>
   );

@@ -33,6 +33,7 @@ export const HELP_PAGES = {
   encryption: "security.html#sign-in-over-https",
   privacy: "security.html#what-is-stored-about-people",
   updates: "operations.html#update-watercooler",
+  backups: "operations.html#back-up-and-restore",
 } as const;
 
 export type HelpTopic = keyof typeof HELP_PAGES;

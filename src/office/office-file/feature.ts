@@ -7,11 +7,12 @@
 import * as v from "valibot";
 import type { Feature } from "#feature/feature";
 import { optionalField, yesOrNo } from "#feature/fields";
-import { operation } from "#feature/operation";
+import { Encoded, operation } from "#feature/operation";
 import { exportOffice } from "./export.ts";
 import { importChanges, rethrowWithKeysOfFile } from "./import.ts";
 import { previewChanges } from "./preview.ts";
 import * as schemas from "./schemas.ts";
+import { writeOfficeFile, YAML_TYPE } from "./shared/yaml-text.ts";
 
 /** This is enough for 1,000 devices and 1,000 rules. */
 const FILE_BYTES_MAX = 2 * 1024 * 1024;
@@ -28,7 +29,11 @@ export const officeFileFeature: Feature<object> = {
       run: ({ caller, context }) => {
         // Add the export to the audit log.
         caller.record("export");
-        return exportOffice(context);
+        const file = exportOffice(context);
+        if (!caller.accepts.includes(YAML_TYPE)) return file;
+
+        const headers = { "Content-Disposition": 'attachment; filename="office.yaml"' };
+        return new Encoded(YAML_TYPE, writeOfficeFile(file), { headers });
       },
     }),
     operation({

@@ -8,7 +8,7 @@ export const officeFileDocumentSchema = v.pipe(
   v.description(
     "The same sections as in `GET /v1/settings`, plus `rooms` and `devices`, which are keyed " +
       "by ID. Secrets are shown as `(set)` or `(set HOST)`. If you import such a placeholder, " +
-      "the stored secret is kept.",
+      "the stored secret is kept. To get the file as YAML, send `Accept: application/yaml`.",
   ),
 );
 

@@ -12,18 +12,19 @@ import { type Fault, fault } from "#base/problems/fault";
 import type { Feature, FeatureContext } from "#feature/feature";
 import { records } from "#feature/reference";
 import { fullAccessOperation } from "./full-access.ts";
-import { reportNewCodes } from "./join-code-alerts.ts";
+import { reportCodesAndBackups } from "./join-code-alerts.ts";
 import { checkKeptIds, joinCodeOperations, unrevokedCodes, usersOf } from "./join-codes.ts";
 import { KeptPackage } from "./kept-package.ts";
 import { memberOperations } from "./members.ts";
 import { otherSubnetNotice } from "./other-subnet.ts";
 import { packageOperations } from "./package-operations.ts";
+import { PackagePublisher } from "./package-publisher.ts";
 import * as schemas from "./schemas.ts";
-import { admittedTable, joinCodeTable, MEMBER_TABLES } from "./tables.ts";
+import { admittedTable, joinCodeTable, MEMBER_TABLES, packageTable } from "./tables.ts";
 
 export const membersFeature: Feature<{ context: FeatureContext; keptPackage: KeptPackage }> = {
   tag: "Pis",
-  tables: MEMBER_TABLES,
+  tables: [...MEMBER_TABLES, packageTable],
   references: records(["pi"], admittedTable, joinCodeTable),
   schemas,
   operations: [
@@ -35,11 +36,15 @@ export const membersFeature: Feature<{ context: FeatureContext; keptPackage: Kep
   // When an administrator is removed, the IDs listed to keep must be their own tokens or join
   // codes.
   checkChanges: (changes, { context }) => checkKeptIds(changes, context.replica),
-  problems: (_members, context) => [...otherSubnetNotice(context), ...reportNewCodes(context)],
+  problems: (_members, context) => [
+    ...otherSubnetNotice(context),
+    ...reportCodesAndBackups(context),
+  ],
   create(context) {
     context.run({ faults: () => [...otherOffice(context), ...overusedCode(context)] });
     // The copy of the Debian package that this Pi serves to new Pis.
     const keptPackage = new KeptPackage(context.config.updateDir, context.version, context.clock);
+    context.run(new PackagePublisher(context, keptPackage));
     return { context, keptPackage };
   },
 };

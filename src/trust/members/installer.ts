@@ -15,9 +15,9 @@ interface InstallerFacts {
   readonly piName: string;
   /** The contents of Watercooler's apt source file. It is empty if there are no releases. */
   readonly aptSource: string;
-  /** The Watercooler package that this Pi can serve itself, if it has one. */
-  readonly file: PackageFile | undefined;
-  /** The URLs of this Pi's API, with the HTTP ones first. */
+  /** The Watercooler package that `pi` can serve, if it has one. */
+  readonly file: Pick<PackageFile, "name" | "sha256"> | undefined;
+  /** The URLs of that Pi's API, with the HTTP ones first. */
   readonly urls: readonly string[];
   /** The request's `Host` header. */
   readonly host: string;
@@ -42,16 +42,20 @@ export function installerDocument(facts: InstallerFacts): InstallerDocument {
 }
 
 /**
- * Chooses the URL from which a new Pi downloads. This Pi can be on several networks, and the new Pi
+ * Chooses the URL from which a new Pi downloads. A Pi can be on several networks, and the new Pi
  * is most likely on the same one as the administrator.
  */
 function originFor({ urls, host }: InstallerFacts): string | undefined {
   const external = urls.filter((url) => !LOOPBACK.test(url));
 
-  // Prefer the address that the administrator used, then a Tailscale address if they came through
-  // Tailscale, and then one that isn't IPv6 (which has brackets).
+  // For the host 10.0.0.7:8080, this is "10.0.0.".
+  const network = /^(?:\d+\.){3}/.exec(host)?.[0];
+
+  // Prefer the address that the administrator used, then one that begins like it, then a Tailscale
+  // address if they came through Tailscale, and then one that isn't IPv6 (which has brackets).
   return (
     external.find((url) => url.endsWith(`//${host}`)) ??
+    external.find((url) => network !== undefined && url.includes(`//${network}`)) ??
     external.find((url) => isInTailnet(`http://${host}`) && isInTailnet(url)) ??
     external.find((url) => !url.includes("[")) ??
     external[0] ??

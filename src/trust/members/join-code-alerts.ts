@@ -1,10 +1,12 @@
-// Tells administrators about new join codes, because whoever joins with one has full access.
+// Tells administrators about new join codes and downloaded backups. Either of them lets a computer
+// become one of the office's Pis, which have full access.
 
 import { fault } from "#base/problems/fault";
 import { type Problem, problemOf, THE_OFFICE } from "#base/problems/problem";
 import { HOUR_MS } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
 import type { Replica } from "#mesh/protocol/replica/replica";
+import { listBackupDownloads } from "#office/access/audit/backup-downloads";
 import { deservesAlert } from "#office/access/problems";
 import { administratorTable, type Creation } from "#office/access/tables";
 import { listOpenCodes, usersOf } from "./join-codes.ts";
@@ -13,8 +15,24 @@ import { joinCodeTable } from "./tables.ts";
 /** For this long after creating their account, the first administrator is likely to add Pis. */
 const SETUP_MS = HOUR_MS;
 
-/** Returns one alert for each creator of recent codes, so that adding 20 Pis doesn't raise 20. */
-export function reportNewCodes(context: FeatureContext): readonly Problem[] {
+/**
+ * Returns one alert for each person or API token, so that adding 20 Pis doesn't raise 20. The figure
+ * `variant` selects the texts that mention a backup.
+ */
+export function reportCodesAndBackups(context: FeatureContext): readonly Problem[] {
+  const creators = findCodeCreators(context);
+  const downloaders = listBackupDownloads(context.replica)
+    .filter((download) => deservesAlert(context, download))
+    .map(({ name }) => name);
+
+  return [...new Set([...creators, ...downloaders])].map((by) => {
+    const variant = creators.includes(by) ? "both" : "backup";
+    const figures = { by, ...(downloaders.includes(by) && { variant }) };
+    return problemOf(fault("join-code-created", figures), { subject: THE_OFFICE, room: "" });
+  });
+}
+
+function findCodeCreators(context: FeatureContext): readonly string[] {
   const { replica } = context;
   // A code gives access while a Pi that joined with it hasn't been removed ("retired"), or while it
   // can admit another Pi. An intruder therefore can't end the alert by revoking the code after
@@ -24,16 +42,13 @@ export function reportNewCodes(context: FeatureContext): readonly Problem[] {
     listOpenCodes(context).some(({ key }) => key === id);
 
   // `deservesAlert` is true for a recent code that one of the administrators may not know about.
-  const creators = joinCodeTable
+  return joinCodeTable
     .rows(replica)
     .filter(
       ({ value: { created } }) => deservesAlert(context, created) && !isSetup(replica, created),
     )
     .filter(({ key }) => givesAccess(key))
     .map(({ value }) => value.created.name);
-  return [...new Set(creators)].map((by) =>
-    problemOf(fault("join-code-created", { by }), { subject: THE_OFFICE, room: "" }),
-  );
 }
 
 /** Whether a code was created while a single administrator was setting up the office. */

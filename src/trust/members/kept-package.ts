@@ -2,7 +2,7 @@
 // Pis download this file to install Watercooler.
 
 import { createHash } from "node:crypto";
-import { createReadStream } from "node:fs";
+import { open } from "node:fs/promises";
 import { join } from "node:path";
 import { setNewest } from "#base/maps";
 import { statOf } from "#base/optional-file";
@@ -13,6 +13,7 @@ import { TokenBucket } from "#base/token-bucket";
 export const DOWNLOADS_BURST_MAX = 10;
 const DOWNLOADS_PER_SECOND = 1 / 60;
 const CALLERS_MAX = 256;
+const HASH_BUFFER_BYTES = 256 * 1024;
 
 /** This machine's architecture, under its Debian name. */
 const ARCHITECTURE = process.arch === "x64" ? "amd64" : process.arch;
@@ -70,8 +71,19 @@ export class KeptPackage {
   }
 }
 
+/** Every Pi does this when it starts, so it reuses one buffer, which keeps its peak memory low. */
 async function sha256Of(path: string): Promise<string> {
   const hash = createHash("sha256");
-  for await (const part of createReadStream(path)) hash.update(part);
+  const buffer = Buffer.alloc(HASH_BUFFER_BYTES);
+  const file = await open(path);
+  try {
+    let bytesRead: number;
+    do {
+      ({ bytesRead } = await file.read(buffer));
+      hash.update(buffer.subarray(0, bytesRead));
+    } while (bytesRead > 0);
+  } finally {
+    await file.close();
+  }
   return hash.digest("hex");
 }

@@ -5,11 +5,16 @@
 
 import * as v from "valibot";
 import { textOrEmpty } from "#base/optional-file";
+import { readInParts } from "#base/read-in-parts";
+import { optionalField, textParameter } from "#feature/fields";
 import { Encoded, type Operation, operation, Refused } from "#feature/operation";
-import { nodeName } from "#office/nodes/node-views";
+import { ONLY } from "#mesh/tables/keys";
+import { nodesFeature } from "#office/nodes/feature";
+import { knownNode, NO_SUCH_NODE } from "#office/nodes/operations";
 import { installerDocument } from "./installer.ts";
 import type { KeptPackage } from "./kept-package.ts";
 import { installerSchema, sha256Text } from "./schemas.ts";
+import { packageTable } from "./tables.ts";
 
 /** The package only installs this file if releases have been set up. */
 const APT_SOURCE = "/etc/apt/sources.list.d/watercooler.sources";
@@ -20,19 +25,30 @@ export const packageOperations: readonly Operation<{ keptPackage: KeptPackage }>
     at: "GET /v1/installer",
     summary: "Get the sources from which a new Pi can install Watercooler",
     needs: "admin",
+    query: v.strictObject({
+      node: optionalField(
+        textParameter("meeting-room-pi"),
+        "The ID or name of the Pi whose package you want. The default is the Pi that receives " +
+          "the request.",
+      ),
+    }),
     returns: installerSchema,
     answers: {
-      200: "The address of the published releases, and details of this Pi's own package.",
+      200: "The address of the published releases, and details of a Pi's package.",
+      404: NO_SUCH_NODE,
     },
-    run: async ({ headers, context }, { keptPackage }) =>
-      installerDocument({
-        pi: context.self,
-        piName: nodeName(context.replica, context.self),
+    run: async ({ query, headers, context }, { keptPackage }) => {
+      const { replica, self } = context;
+      const { id, name, api } = knownNode(query.node ?? "self", context.use(nodesFeature));
+      return installerDocument({
+        pi: id,
+        piName: name,
         aptSource: textOrEmpty(APT_SOURCE),
-        file: await keptPackage.find(),
-        urls: context.urls(),
+        file: id === self ? await keptPackage.find() : packageTable.get(replica, id, ONLY),
+        urls: id === self ? context.urls() : api,
         host: String(headers.host),
-      }),
+      });
+    },
   }),
   operation({
     at: "GET /v1/packages/{sha256}",
@@ -63,7 +79,8 @@ export const packageOperations: readonly Operation<{ keptPackage: KeptPackage }>
         );
       }
       // The body is empty, because the file is streamed in its place.
-      return new Encoded(PACKAGE_TYPE, "", { file });
+      const openFile = async () => ({ length: file.length, content: readInParts(file.path) });
+      return new Encoded(PACKAGE_TYPE, "", { openFile });
     },
   }),
 ];

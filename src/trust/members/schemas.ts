@@ -127,7 +127,7 @@ export const sha256Text = v.pipe(
 
 /** These strings end up in a shell command, so they must not contain quotes, spaces or `$`. */
 export const installerSchema = v.object({
-  node: described(nodeId, "The Pi that handled the request."),
+  node: described(nodeId, "The Pi whose package is described."),
   node_name: v.string(),
   release: described(
     v.nullable(matching(/^https?:\/\/[\w.:/[\]~-]+$/)),
@@ -140,11 +140,11 @@ export const installerSchema = v.object({
         sha256: sha256Text,
         origin: described(
           matching(/^https?:\/\/[\w.:[\]-]+$/),
-          "The address at which other Pis can reach this Pi.",
+          "The address at which other Pis can reach that Pi.",
         ),
       }),
     ),
-    "The package that this Pi is running, or null if it doesn't have the package file.",
+    "The package that the Pi is running, or null if it doesn't have the package file.",
   ),
 });
 export type InstallerDocument = v.InferOutput<typeof installerSchema>;

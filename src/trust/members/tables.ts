@@ -9,13 +9,15 @@
 // writes even on a Pi that has used up its storage quota.
 
 import * as v from "valibot";
+import { record, text } from "#base/bytes/tlv";
 import { type NodeId, parseNodeId } from "#base/id";
 import { WALL_MS_MAX } from "#base/time/time";
 import { EXAMPLE_KEY } from "#feature/fields";
 import type { Entry } from "#mesh/protocol/replica/entry";
 import type { Removal } from "#mesh/protocol/replica/replica";
-import { keyOfParts, nodeKey, textKey } from "#mesh/tables/keys";
+import { keyOfParts, nodeKey, singleKey, textKey } from "#mesh/tables/keys";
 import { lwwMap } from "#mesh/tables/lww-map";
+import { singleWriterTable } from "#mesh/tables/single-writer-table";
 import { EXAMPLE_ID, ID_PATTERN } from "#office/access/schemas";
 import { creationSchema, EXAMPLE_CREATION } from "#office/access/tables";
 import { ID_SUFFIX_LENGTH, removedPiTable } from "#office/nodes/tables";
@@ -73,6 +75,16 @@ export const admittedTable = lwwMap({
 });
 
 export const MEMBER_TABLES = [joinCodeTable, revokedCodeTable, admittedTable, removedPiTable];
+
+/**
+ * The Debian package that a Pi can serve. The hash is all that a download needs, so only
+ * administrators are shown these rows.
+ */
+export const packageTable = singleWriterTable({
+  name: "package",
+  key: singleKey,
+  record: record({ name: text(1, 128), sha256: text(2, 64) }),
+});
 
 /** Returns the shortened ID by which a removal lists a member. */
 export function idSuffix(node: NodeId): string {

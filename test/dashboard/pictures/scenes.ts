@@ -39,7 +39,7 @@ export async function showExampleInstaller(page: Page): Promise<void> {
     origin: "http://192.0.2.101:8080",
   };
   const installer: InstallerDocument = { node: id, node_name: "lab-pi", release: null, file };
-  await page.route("**/v1/installer", (route) => route.fulfill({ json: installer }));
+  await page.route("**/v1/installer*", (route) => route.fulfill({ json: installer }));
   await page.route("**/v1/join-codes", (route) => route.fulfill({ json: { code: JOIN_CODE } }));
 }
 

@@ -9,13 +9,17 @@ import { createServer, type RequestListener } from "node:http";
 import type { AddressInfo } from "node:net";
 import { basename, join } from "node:path";
 import test from "node:test";
+import { isDeepStrictEqual } from "node:util";
 import { DOWNLOADS_BURST_MAX } from "#trust/members/kept-package";
+import type { InstallerDocument } from "#trust/members/schemas";
+import { packageLine } from "#trust/members/shared/install-line";
 import {
   keepPackage,
   skipWithoutDpkg as skip,
   withUpdateFolder,
 } from "../../support/kept-package.ts";
 import { RealOffice } from "../../support/real-office.ts";
+import { until } from "../../support/until.ts";
 
 /**
  * Returns a function that runs a line as if on a new machine. Its `sudo` just runs the command, and
@@ -116,6 +120,20 @@ test("a new Pi downloads the package from a running Pi", { skip }, async (contex
       await assertRefused(line, /404/);
     },
   );
+
+  await context.test("another Pi describes the package that this Pi has now", async () => {
+    const [hall] = await office.add({ name: "hall-pi" });
+    await hall.up();
+    await office.agreed();
+    const askHall = () => hall.send<InstallerDocument>("GET", "/v1/installer?node=lab-pi");
+    const own = await node.send<InstallerDocument>("GET", "/v1/installer");
+    await until("the new hash has spread", async () => isDeepStrictEqual(await askHall(), own));
+
+    const { ok, text } = await paste(packageLine(await askHall(), code) ?? "");
+    assert.ok(ok, text);
+    assert.match(text, /installs watercooler/);
+    assert.equal(await hall.status("/v1/installer?node=no-such-pi"), 404);
+  });
 
   await context.test("downloads of the package are rate-limited for each address", async () => {
     const [, hash] = / h=(\w+)/.exec((await add()).line) ?? [];

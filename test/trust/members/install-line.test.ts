@@ -55,6 +55,7 @@ test("a Pi's response can't inject shell syntax into an install line", () => {
 test("the install line uses an address that another machine can reach", () => {
   const originOf = (facts: object) => installerDocument({ ...FACTS, ...facts }).file?.origin;
   assert.equal(originOf({ host: "10.0.0.7:8080" }), "http://10.0.0.7:8080");
+  assert.equal(originOf({ host: "10.0.0.8:8080" }), "http://10.0.0.7:8080");
   assert.equal(originOf({}), "http://172.17.0.1:8080");
 
   const urls = ["http://127.0.0.1:8080", "https://10.0.0.7:8443"];

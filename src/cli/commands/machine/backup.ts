@@ -1,16 +1,18 @@
-// The commands that back up this Pi's data and private key to a file, and restore them from it.
+// The commands that back up a Pi's data and private key to a file, and restore them from it.
 
-import { resolve } from "node:path";
+import { existsSync } from "node:fs";
+import { join, resolve } from "node:path";
 import * as v from "valibot";
 import { EXIT, ExitError } from "#base/exit";
 import type { Config } from "#config/config";
 import { backupCopiesSchema } from "#daemon/backup/schemas";
+import { KEY_FILE } from "#trust/keys/identity";
 import type { Cli } from "../../cli.ts";
-import type { NodeClient } from "../../client.ts";
-import { apiClient } from "../../connect.ts";
+import { ApiError, type NodeClient } from "../../client.ts";
+import { apiClient, savedLogin } from "../../connect.ts";
 import { bytes, localTime } from "../../format.ts";
-import { load } from "../../load-config.ts";
-import { localNode, NODE_DEFAULT } from "../../node-url.ts";
+import { load, tryLoad } from "../../load-config.ts";
+import { localNode } from "../../node-url.ts";
 import { type CommandFile, type LocalOptions, localCommand } from "../../options.ts";
 
 export const commands = {
@@ -21,8 +23,14 @@ export const commands = {
       .option("--without-history", "leave out past readings")
       .option(
         "--node <url>",
-        "the address of the running Pi (default: the address in its configuration file, or " +
-          `${NODE_DEFAULT})`,
+        "download the backup of the Pi at this address (default: back up this computer's Pi or, " +
+          "if it has none, the Pi that you are signed in to). With --data or --config, this " +
+          "is the address of the Pi that is running on this computer",
+      )
+      .option(
+        "--token <token>",
+        "an Administer token for the download, or @FILE to read the token from a file " +
+          "(default: $WATERCOOLER_TOKEN)",
       )
       .action(run(backup));
     localCommand(command.command("restore").description("restore this Pi from a backup"), {
@@ -41,20 +49,76 @@ interface BackupArguments extends LocalOptions {
   readonly force?: true;
   readonly withoutHistory?: true;
   readonly node?: string;
+  readonly token?: string;
 }
 
 /** Smaller files are copied without showing progress. */
 const PROGRESS_BYTES_MIN = 50_000_000;
 
-/** Saves this Pi's data to a file. It works whether or not Watercooler is running. */
+/** A Pi of version 0.9.0 only accepts POST at the path of the download. */
+const METHOD_NOT_ALLOWED = 405;
+
 async function backup(cli: Cli, file: string, options: BackupArguments): Promise<void> {
-  const loaded = await load(cli, options);
-  const result = await cli.backup(loaded, {
+  const isDownload = await wantsDownload(cli, options);
+  const result = await (isDownload ? download : backUpThisPi)(cli, file, options);
+
+  const source = isDownload ? `the Pi at ${cli.api.base}` : "this Pi";
+  cli.report(
+    result,
+    `Backed up ${source} to ${result.file} (${bytes(result.bytes)}).\n` +
+      "The file contains the Pi's private key, so store it where no one else can read it.\n",
+  );
+}
+
+/**
+ * Whether to download the backup through the API, instead of reading this computer's data folder.
+ * The options decide first. Without any, a saved login or the environment only counts if this user
+ * has no access to a Pi on this computer.
+ */
+async function wantsDownload(cli: Cli, options: BackupArguments): Promise<boolean> {
+  if (options.data !== undefined || options.config !== undefined) return false;
+  if (options.node !== undefined || options.token !== undefined) return true;
+  if (!cli.env.WATERCOOLER_NODE && !cli.env.WATERCOOLER_TOKEN && !savedLogin(cli)) return false;
+
+  const loaded = await tryLoad(cli, options);
+  return !loaded.ok || !existsSync(join(loaded.value.config.dataDir, KEY_FILE));
+}
+
+function saveOptions(cli: Cli, file: string, { force }: BackupArguments) {
+  return {
     path: resolve(cli.cwd, file),
     owner: findSudoUser(cli),
-    overwrite: options.force ? "replace" : "refuse",
-    history: options.withoutHistory ? "without" : "with",
+    overwrite: force ? "replace" : "refuse",
     signal: cli.signal,
+    progress: printProgress(cli),
+  } as const;
+}
+
+async function download(cli: Cli, file: string, options: BackupArguments) {
+  const path = `/v1/backup?history=${options.withoutHistory ? "without" : "with"}`;
+  const startDownload = () => {
+    if (cli.isTty) cli.stderr("The Pi is preparing the backup. This can take a few minutes.\n");
+    return cli.api.file(path);
+  };
+
+  try {
+    return await cli.saveBackup(saveOptions(cli, file, options), startDownload);
+  } catch (error) {
+    if (!(error instanceof ApiError) || error.status !== METHOD_NOT_ALLOWED) throw error;
+    throw new ExitError(
+      EXIT.failed,
+      "This Pi's version of Watercooler can't send a backup. Update the Pi, or run this command " +
+        "with sudo on the Pi itself.",
+    );
+  }
+}
+
+/** Saves this Pi's data to a file. It works whether or not Watercooler is running. */
+async function backUpThisPi(cli: Cli, file: string, options: BackupArguments) {
+  const loaded = await load(cli, options);
+  return cli.backup(loaded, {
+    ...saveOptions(cli, file, options),
+    history: options.withoutHistory ? "without" : "with",
     // A running node has its databases open, so it is asked to make the copies itself.
     askForCopies: async (request) => {
       const client = localClient(cli, options, loaded.config);
@@ -63,14 +127,7 @@ async function backup(cli: Cli, file: string, options: BackupArguments): Promise
       let done = false;
       while (!done) ({ done } = await client.post("/v1/backup", request, backupCopiesSchema));
     },
-    progress: printProgress(cli),
   });
-
-  cli.report(
-    result,
-    `Backed up this Pi to ${result.file} (${bytes(result.bytes)}).\n` +
-      "The file contains the Pi's private key, so store it where no one else can read it.\n",
-  );
 }
 
 const idSchema = v.pipe(v.string(), v.digits(), v.transform(Number));

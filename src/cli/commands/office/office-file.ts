@@ -2,7 +2,6 @@
 // only handles the YAML and the secrets. The Pi validates the content, and works out what to
 // change.
 
-import { stringify } from "yaml";
 import { EXIT, ExitError } from "#base/exit";
 import { ok } from "#base/result";
 import { isMapping, mappingOf, SECRET_NAME, type Values } from "#base/settings/values";
@@ -18,6 +17,7 @@ import { officeFileSchema } from "#config/office-schema";
 import { keysAsWritten, withCurrentKeys } from "#config/renamed-keys";
 import { deviceSchema } from "#firmware-bridge/catalogue";
 import { type ImportedChange, importResultSchema } from "#office/office-file/schemas";
+import { writeOfficeFile } from "#office/office-file/shared/yaml-text";
 import type { Cli } from "../../cli.ts";
 import { ApiError } from "../../client.ts";
 
@@ -33,8 +33,7 @@ export async function exportOffice(cli: Cli): Promise<void> {
   const file = await cli.api.raw(PATH);
   if (cli.json) return cli.printJson(file);
 
-  // Ansible reads YAML 1.1, in which `off` and `04:00` need quotes.
-  cli.printData(stringify(file, { lineWidth: 0, sortMapEntries: true, compat: "yaml-1.1" }));
+  cli.printData(writeOfficeFile(file));
 }
 
 /** Sends a file to the Pi, which checks all of it and then stores what differs. */

@@ -13,7 +13,7 @@ import type { Attribution } from "#mesh/protocol/crdt/remove-wins-map";
  * of its own category. The names are part of the stored keys.
  */
 export const AUDIT_LIMITS = {
-  /** Accounts, API tokens, join codes, removed Pis and the settings of the Access page. */
+  /** Accounts, tokens, join codes, downloaded backups, removed Pis and the Access page's settings. */
   access: 300,
   /** Everything else that administrators do, unless it belongs to one of the categories below. */
   administration: 500,

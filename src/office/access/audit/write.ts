@@ -81,6 +81,7 @@ const ACTION_CATEGORIES: Partial<Record<AuditedAction, AuditCategory>> = {
   "sign-in": "sign-ins",
   "sign-out": "sign-ins",
   "pi-joined": "access",
+  "backup-download": "access",
 };
 
 /** Records something that an administrator did, other than a change to an LWW map. */

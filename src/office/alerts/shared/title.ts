@@ -7,6 +7,7 @@ import type { Problem } from "#base/problems/problem";
 import { isProblemType } from "#base/problems/problem-types";
 import { messageIn } from "#base/problems/rule-message";
 import { withoutFullStop } from "#base/problems/sentence";
+import { variantOption } from "#base/problems/variant";
 
 /** Names a problem in a few words, such as "hall-pi is offline". */
 export function problemTitle(
@@ -20,5 +21,6 @@ export function problemTitle(
   const say = type === "rule" && withoutFullStop(messageIn(language, String(figures.say)));
   const user = type === "reference-broken" && describeBrokenUser(figures, language);
   const { device } = figures;
-  return textsIn(language, "problem-titles")(type, { name: subject.name, say, user, device });
+  const values = { name: subject.name, say, user, device, ...variantOption(figures) };
+  return textsIn(language, "problem-titles")(type, values);
 }

@@ -13,6 +13,7 @@ import { dirname } from "node:path";
 import SQLite, { type Database } from "better-sqlite3";
 import type { NodeId } from "#base/id";
 import type { Log } from "#base/log";
+import { statOf } from "#base/optional-file";
 import { err, ok, type Result } from "#base/result";
 import type { Millis } from "#base/time/time";
 import { copyDatabase } from "#mesh/store/copy";
@@ -104,6 +105,8 @@ export class SqliteHistory implements HistoryFile, Copyable {
    * delete the WAL by its name, which now belongs to the new file's WAL.
    */
   private readonly abandoned: Connection[] = [];
+  /** The paths of the copies that were made for backups. They are deleted again soon afterwards. */
+  private copyPaths: readonly string[] = [];
 
   constructor(private readonly parts: HistoryFileParts) {}
 
@@ -216,7 +219,9 @@ export class SqliteHistory implements HistoryFile, Copyable {
     return this.read(
       () => {
         const { db } = this.connected();
-        const availableBytes = statSync(path).size + freeBytesAt(path);
+        // A copy counts as free space. Otherwise, making a backup could delete the oldest readings.
+        const copyBytes = this.copyPaths.reduce((sum, copy) => sum + (statOf(copy)?.size ?? 0), 0);
+        const availableBytes = statSync(path).size + freeBytesAt(path) + copyBytes;
         const half = Math.floor(availableBytes / 2 / LIMIT_STEP_BYTES) * LIMIT_STEP_BYTES;
         const unreserved = availableBytes - Math.min(RESERVE_BYTES, availableBytes / 2);
         const allowed = Math.min(unreserved, Math.max(LIMIT_BYTES_MIN, half));
@@ -256,6 +261,8 @@ export class SqliteHistory implements HistoryFile, Copyable {
   async copyTo(path: string): Promise<void> {
     if (this.status !== "open")
       throw new Error("the history file is closed, or was written by a newer version");
+
+    this.copyPaths = [...this.copyPaths.filter((copy) => existsSync(copy)), path];
     await copyDatabase(this.connected().db, path);
   }
 

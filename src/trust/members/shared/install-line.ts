@@ -8,7 +8,7 @@ import { type InstallerDocument, installerSchema } from "../schemas.ts";
  * Returns a shell command that downloads a Pi's package, verifies its hash, and runs the installer
  * inside it. With a join code, the machine also joins the office. Without one, it is updated.
  *
- * @param installer - That Pi's response to `GET /v1/installer`.
+ * @param installer - The response to `GET /v1/installer` that describes that Pi's package.
  * @returns Undefined if the response names no file, or contains text that is unsafe in a shell.
  */
 export function packageLine(installer: InstallerDocument, code?: string): string | undefined {
