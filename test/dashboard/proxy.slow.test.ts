@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
+import { Agent, request } from "undici";
 import type { TargetDocument } from "#office/rooms/schemas";
 import type { NodeProcess } from "../support/node-process.ts";
 import { TARGET_RULE } from "../support/office-changes.ts";
@@ -63,6 +64,31 @@ test(`an administrator can set targets through ${PROGRAM}, even after a Pi goes 
   assert.equal((await target())?.who, LOGIN.name);
   assert.deepEqual([...sockets], [`wss://${PROXY_NAME}:${port}/v1/live`]);
   await screenshot(page, `through-${PROGRAM}`);
+});
+
+test(`${PROGRAM} sends nothing to a machine that doesn't have the office's certificate`, {
+  skip: missing(PROGRAM),
+}, async (context) => {
+  const office = RealOffice.empty(context);
+  // The second Pi creates an office of its own, and so has another certificate.
+  const [own, stranger] = await office.add(
+    { name: "lab", peerPorts: [] },
+    { name: "stranger", peerPorts: [], office: undefined },
+  );
+  await Promise.all([own.up(), stranger.up()]);
+  const url = `https://127.0.0.1:${await startProxy(context, office, HEADINGS[PROGRAM])}/v1/rooms`;
+  await own.setOffice({ access: { host_names: [PROXY_NAME] } });
+
+  const dispatcher = new Agent({ connect: { rejectUnauthorized: false }, pipelining: 0 });
+  const readStatus = async () => {
+    const { statusCode, body } = await request(url, { dispatcher, headers: { host: PROXY_NAME } });
+    await body.dump();
+    return statusCode;
+  };
+  assert.equal(await readStatus(), 401);
+
+  await own.end("SIGKILL");
+  assert.match(String(await readStatus()), /^50[023]$/);
 });
 
 test("requests through a plain proxy_pass get visitor access if there is no administrator", {

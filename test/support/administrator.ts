@@ -26,7 +26,7 @@ export interface TokenRequest {
   readonly expires_at?: string;
 }
 
-interface Init {
+export interface Init {
   readonly method?: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string;

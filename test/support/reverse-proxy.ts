@@ -7,6 +7,7 @@ import { connect } from "node:net";
 import { join } from "node:path";
 import type { TestContext } from "node:test";
 import { freePorts } from "./node-process.ts";
+import { certificateAt } from "./office-certificate.ts";
 import { opensslCertificate } from "./openssl-certificate.ts";
 import type { RealOffice } from "./real-office.ts";
 import { inRepository } from "./repository.ts";
@@ -87,6 +88,9 @@ export async function startProxy(
   opensslCertificate(cwd, "office", 1);
   const pair = ["office.crt", "office.key"].map((name) => readFileSync(join(cwd, name)));
   writeFileSync(join(cwd, "office.pem"), Buffer.concat(pair));
+
+  const [{ api = "" } = {}] = office.nodes;
+  writeFileSync(join(cwd, "watercooler.crt"), String(await certificateAt(api)));
 
   const [port = 0] = await freePorts(1);
   const [first = "", second = ""] = office.nodes.map(({ api = "" }) => new URL(api).host);

@@ -84,7 +84,7 @@ test("the Debian package installs, runs, upgrades and uninstalls on a Pi", { ski
     assert.equal(self.name, "virtual-pi", "the Pi has the host name");
     report("answers");
 
-    const [, code] = /http:\/\/\S+\/#setup=(\S+)/.exec(output) ?? [];
+    const [, code] = /https:\/\/\S+\/#setup=(\S+)/.exec(output) ?? [];
     assert.ok(code, output);
     await pi.ask("POST", "/v1/setup", { code, ...OLIVIA });
     assert.doesNotMatch(await pi.shell("watercooler status"), /#setup=/, "the link works once");

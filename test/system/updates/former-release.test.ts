@@ -10,7 +10,15 @@ import type { UpdatesDocument } from "#office/updates/schemas";
 import { until } from "../../support/until.ts";
 import { get } from "../hardware/watching.ts";
 import { type Container, startReleases } from "./container.ts";
-import { Administrator, freshPi, paste, selfOf, untilAllRun } from "./installed-office.ts";
+import {
+  Administrator,
+  encryptedTo,
+  freshPi,
+  paste,
+  selfOf,
+  type Transport,
+  untilAllRun,
+} from "./installed-office.ts";
 import { STATE, setHealthCheck, statusOf, waitFor } from "./updated-pi.ts";
 
 const FORMER_PACKAGE = process.env.FORMER_PACKAGE ?? "";
@@ -101,6 +109,22 @@ class OfficeData {
   }
 }
 
+/** Uses HTTPS for an updated Pi, and plain HTTP for a Pi with version 0.9.0, which has no other. */
+function transportByVersion(pis: readonly Container[]): Transport {
+  let encrypted: Transport | undefined;
+
+  return async (url, init) => {
+    const pi = pis.find((one) => url.startsWith(`${one.url}/`)) ?? assert.fail(url);
+    const self = await selfOf(pi);
+    if (self === undefined) throw new Error(`${pi.name} doesn't answer.`);
+    if (!("certificate_sha256" in self)) return fetch(url, init);
+
+    // The first certificate must outlast the rollback and the second update.
+    encrypted ??= await encryptedTo(pi);
+    return encrypted(url, init);
+  };
+}
+
 async function piInHealthCheck(pis: readonly Container[]): Promise<Container | undefined> {
   const script = `grep -q ^watch ${STATE}/health-check/phase`;
   const results = await Promise.all(pis.map((pi) => pi.attempt(script)));
@@ -116,7 +140,7 @@ test("an office on the previous release updates without losing data", { skip }, 
   const [lab, hall] = pis;
   const install = `curl -fsSL ${site.url}/install.sh | sudo sh`;
   await paste(lab, install);
-  const olivia = await Administrator.of(lab);
+  const olivia = await Administrator.of(lab, transportByVersion(pis));
   await paste(hall, `${install} -s -- --join ${await olivia.joinCode(lab)}`);
   await untilAllRun(pis, FORMER);
 

@@ -5,8 +5,9 @@ import type { TestContext } from "node:test";
 import type { NodeDocument } from "#office/nodes/schemas";
 import type { SelfDocument } from "#office/status/schemas";
 import type { InstallerDocument, NewJoinCodeDocument } from "#trust/members/schemas";
-import { OLIVIA, TokenHolder } from "../../support/administrator.ts";
+import { type Init, OLIVIA, TokenHolder } from "../../support/administrator.ts";
 import type { Method } from "../../support/change-requests.ts";
+import { certificateAt, fetchTrusting } from "../../support/office-certificate.ts";
 import { until } from "../../support/until.ts";
 import { get } from "../hardware/watching.ts";
 import { Container, WAIT_MS_MAX } from "./container.ts";
@@ -48,21 +49,38 @@ export async function untilAllRun(pis: readonly Container[], version: string): P
   await until(`all Pis run ${version}`, holds, WAIT_MS_MAX);
 }
 
+/** Sends a request to a Pi, given the Pi's plain URL. */
+export type Transport = (url: string, init: Init) => Promise<Response>;
+
+/** Uses HTTPS with the certificate that this Pi presents now. Every other Pi must present it too. */
+export async function encryptedTo(pi: Container): Promise<Transport> {
+  const certificate = await certificateAt(pi.url);
+  return (url, init) => fetchTrusting(certificate, url, init);
+}
+
 /** An administrator who is signed in, and sends the same requests as the dashboard. */
 export class Administrator extends TokenHolder {
+  private constructor(
+    token: string,
+    private readonly transport: Transport,
+  ) {
+    super(token);
+  }
+
   /** Sets up the office that this Pi has just created, with the link that root can read. */
-  static async of(pi: Container): Promise<Administrator> {
+  static async of(pi: Container, given?: Transport): Promise<Administrator> {
+    const transport = given ?? (await encryptedTo(pi));
     const status = await pi.shell("watercooler status");
     const [, code] = /#setup=(\S+)/.exec(status) ?? assert.fail(status);
 
-    const reply = await fetch(`${pi.url}/v1/setup`, {
+    const reply = await transport(`${pi.url}/v1/setup`, {
       method: "POST",
       headers: { "content-type": "application/json" },
       body: JSON.stringify({ code, ...OLIVIA }),
     });
     const text = await reply.text();
     assert.equal(reply.status, 201, text);
-    return new Administrator(JSON.parse(text).token);
+    return new Administrator(JSON.parse(text).token, transport);
   }
 
   /** Returns the answer's document. Throws if the Pi refuses, or does not answer. */
@@ -80,5 +98,9 @@ export class Administrator extends TokenHolder {
 
   async startUpdate(pi: Container, version: string): Promise<void> {
     await this.ask(pi, "POST", "/v1/updates/rollout", { version });
+  }
+
+  protected override fetchAuthorized(url: string, init: Init): Promise<Response> {
+    return this.transport(url, { ...init, headers: { ...this.headers, ...init.headers } });
   }
 }

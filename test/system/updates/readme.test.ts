@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { packageLine } from "#trust/members/shared/install-line";
 import { RELEASE_JOBS } from "../../deploy/release-jobs.ts";
+import { certificateAt, fetchTrusting } from "../../support/office-certificate.ts";
 import { CLONE, INSTALL_OVER_SSH } from "./clone-commands.ts";
 import { type Container, FILES } from "./container.ts";
 import { Administrator, freshPi, paste, selfOf, untilAllRun } from "./installed-office.ts";
@@ -45,12 +46,21 @@ test("the README's commands install Watercooler on a fresh Debian", { timeout },
   const screen = await paste(laptop, INSTALL_OVER_SSH);
 
   await t.test("the installer prints a setup link that opens the dashboard", async () => {
-    const [link] = /http:\/\/[\d.:]+\/#setup=\S+/.exec(screen) ?? assert.fail(screen);
-    const page = await (await fetch(link)).text();
+    const [link] = /https:\/\/[\d.:]+\/#setup=\S+/.exec(screen) ?? assert.fail(screen);
+    const certificate = await certificateAt(link);
+    const page = await (await fetchTrusting(certificate, link)).text();
     const [, script = ""] = /<script[^>]* src="(.+?)"/.exec(page) ?? assert.fail(page);
 
-    const { headers } = await fetch(new URL(script, link));
+    const { headers } = await fetchTrusting(certificate, new URL(script, link).href);
     assert.match(headers.get("content-type") ?? "", /javascript/);
+  });
+
+  await t.test("the installer announces the browser's warning, with the fingerprint", async () => {
+    const { fingerprint256 } = await certificateAt(first.url);
+    const digitsOf = (text: string) => text.replace(/[\s:]/g, "").toUpperCase();
+
+    assert.match(screen, /browser\s.*warn/s);
+    assert.ok(digitsOf(screen).includes(digitsOf(fingerprint256)), screen);
   });
 
   await t.test("the Pi serves the manual", async () => {
