@@ -1,9 +1,11 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
 import { isDeepStrictEqual } from "node:util";
 import type { AlertDocument, ResolvedAlertDocument, SilenceDocument } from "#office/alerts/schemas";
+import type { MeshDocument } from "#office/nodes/schemas";
 import { HttpSink } from "../integrations/integrations-sinks.ts";
 import { noMosquitto } from "../integrations/mosquitto.ts";
 import {
@@ -13,12 +15,16 @@ import {
   waitForCatchUp,
   writeYears,
 } from "../office/history/generated-year.ts";
-import { folder, run } from "../support/cli-harness.ts";
+import { folder, PROGRAM, run } from "../support/cli-harness.ts";
+import { type Host, Lan, lanMissing } from "../support/lan.ts";
 import { NodeProcess } from "../support/node-process.ts";
+import { certificateAt } from "../support/office-certificate.ts";
 import { readCsvRows } from "../support/read-csv.ts";
 import { until } from "../support/until.ts";
+import { readEverything } from "./upgrade/everything-readable.ts";
 import { HeatedRooms } from "./upgrade/heated-rooms.ts";
 import { OLD_PROGRAM, OLDER, STEP_MS_MAX, skip, startOlderOffice } from "./upgrade/older-office.ts";
+import { RemoteAdministrator } from "./upgrade/remote-administrator.ts";
 import { addPastReadings, readStoredData } from "./upgrade/stored-data.ts";
 
 /** A warning is sent within five minutes. */
@@ -40,6 +46,87 @@ test("a mesh is upgraded from an older version one node at a time, and can go ba
   // Going back to the older version loses nothing.
   await restartWith(0, OLDER);
   assert.equal((await nodes[0]?.get<{ readonly value: number }>(target))?.value, 21);
+});
+
+test("an administrator can sign in on every Pi after each step of an upgrade and a rollback", {
+  skip: skip || lanMissing(),
+}, async (t) => {
+  const lan = new Lan([undefined, undefined, undefined]);
+  t.after(() => lan.remove());
+  const [first, second, third] = lan.hosts as [Host, Host, Host];
+  const olivia = new RemoteAdministrator();
+
+  const isAgreed = () => {
+    const meshes = lan.hosts.map((pi) => pi.get<MeshDocument>("/v1/mesh"));
+    return meshes.every((mesh) => mesh?.nodes === 3 && mesh.digest === meshes[0]?.digest);
+  };
+  const restartWith = async (pi: Host, program: string) => {
+    await pi.kill("SIGTERM");
+    pi.program = program;
+    pi.start();
+  };
+  const assertAccessEverywhere = async () => {
+    await until("all Pis agree", isAgreed, STEP_MS_MAX);
+    for (const pi of lan.hosts) olivia.assertAccess(pi);
+    for (const pi of lan.hosts.filter(({ program }) => program === PROGRAM)) {
+      olivia.assertSentToHttps(pi);
+    }
+  };
+
+  for (const pi of lan.hosts) await restartWith(pi, OLD_PROGRAM);
+  await first.addAdministrator();
+  olivia.staySignedIn(first);
+  await assertAccessEverywhere();
+
+  // The certificate is saved only once, so no later step may replace it.
+  await restartWith(third, PROGRAM);
+  await third.saveCertificate();
+  olivia.staySignedIn(third);
+  await assertAccessEverywhere();
+
+  // After the first rollback, only Pis of the older version hold the certificate.
+  const steps = [
+    [third, OLD_PROGRAM],
+    [first, PROGRAM],
+    [second, PROGRAM],
+    [third, PROGRAM],
+    [first, OLD_PROGRAM],
+  ] as const;
+  for (const [pi, program] of steps) {
+    await restartWith(pi, program);
+    await assertAccessEverywhere();
+  }
+});
+
+test("a Pi of the older version stores the certificate's private key, but shows it to nobody", {
+  skip,
+}, async (t) => {
+  const { nodes, restartWith, agreed } = await startOlderOffice(t, 2);
+  const [, older] = nodes as [NodeProcess, NodeProcess];
+  const olivia = await older.addAdministrator();
+  await restartWith(0, []);
+  await certificateAt(nodes[0]?.api ?? "");
+  await until("the older Pi has the certificate", agreed, STEP_MS_MAX);
+  const hasAlert = async () => (await older.text("/v1/alerts")).includes("data-unreadable");
+  await until("the older Pi reports the entry that it can't read", hasAlert, STEP_MS_MAX);
+
+  const forVisitor = await readEverything(older, {});
+  const forAdministrator = await readEverything(older, olivia.headers);
+  assert.match(forVisitor.get("/v1/nodes") ?? "", /pi-0/);
+  assert.match(forAdministrator.get("/v1/alerts") ?? "", /data-unreadable/);
+  assert.equal((await fetch(`${older.api}/v1/backup`, { method: "POST" })).status, 401);
+
+  await older.end("SIGTERM");
+  const stored = readFileSync(join(older.plan.data, "state.db"), "latin1");
+  // The second line of a P-256 key in PEM holds the second half of the secret number.
+  const [, line = assert.fail("The older Pi has no key.")] =
+    /BEGIN PRIVATE KEY-+\\n.{64}\\n(.{64})/.exec(stored) ?? [];
+
+  assert.ok(!revealsText(older.log, line));
+  for (const [path, text] of [...forVisitor, ...forAdministrator]) {
+    assert.ok(!revealsText(text, line), path);
+  }
+  t.diagnostic(`${forVisitor.size} responses to a visitor were searched`);
 });
 
 test("measurements keep their history, rule and senders in an upgrade, and in a restored backup", {
@@ -281,6 +368,14 @@ test("five Pis are updated without losing data, heating beside an open window or
   assert.deepEqual([...new Set(messages)], ["alert updated-leak", "alert older-leak"]);
   assert.ok(messages.length <= 4, messages.join());
 });
+
+/** Whether a response has a secret in it, as plain text, in hexadecimal or in Base64. */
+function revealsText(response: string, secret: string): boolean {
+  // Base64 encodes three bytes at a time, so the secret's spelling depends on where it begins.
+  const inBase64 = [0, 1, 2].map((start) => btoa(secret.slice(start, start + 30)));
+  const spellings = [secret, Buffer.from(secret).toString("hex"), ...inBase64];
+  return spellings.some((spelling) => response.includes(spelling));
+}
 
 const isTestDevice = (name: string) => /-(leak|fault)$/.test(name);
 
