@@ -118,7 +118,7 @@ test("a Pi of the older version stores the certificate's private key, but shows 
 
   await older.end("SIGTERM");
   const stored = readFileSync(join(older.plan.data, "state.db"), "latin1");
-  // The second line of a P-256 key in PEM holds the second half of the secret number.
+  // The second line of a P-256 key in PEM holds most of the secret number.
   const [, line = assert.fail("The older Pi has no key.")] =
     /BEGIN PRIVATE KEY-+\\n.{64}\\n(.{64})/.exec(stored) ?? [];
 
