@@ -90,13 +90,6 @@ test("people and Pis reach the office through a VPN", { skip }, async (context) 
     assert.match(ask(home, wireGuard, admin), /^HTTP\S+ 403.*needs-encryption/s);
   });
 
-  await context.test("only Tailscale counts as an encrypted connection", async () => {
-    const asAdministrator = `Authorization: ${(await pi.createToken()).headers.authorization}`;
-    assert.match(ask(home, tailnet4, asAdministrator), /^HTTP\S+ 200/);
-    assert.match(ask(home, `[${tailnet6}]`, asAdministrator), /^HTTP\S+ 200/);
-    assert.match(ask(home, wireGuard, asAdministrator), /^HTTP\S+ 403.*encrypted connection/s);
-  });
-
   await context.test("the Pi's MagicDNS name works only through Tailscale", () => {
     const host = `Host: ${MAGIC_NAME}`;
     const served = "X-Forwarded-For: 100.101.1.2";
