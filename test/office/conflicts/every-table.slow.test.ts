@@ -23,6 +23,7 @@ const NEVER_EDITED = [
   "dismissed-conflict",
   "exclusion",
   "history-import",
+  "https-certificate",
   "release",
   "release-setpoint",
   "join-code",
