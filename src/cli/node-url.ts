@@ -1,32 +1,74 @@
 // Works out the URL at which a command reaches a node's HTTP API.
 
+import { isLoopback } from "#api/auth/origin-check";
 import { EXIT, ExitError } from "#base/exit";
 
 export const API_PORT = 8080;
 export const NODE_DEFAULT = `http://127.0.0.1:${API_PORT}`;
 
-/**
- * Converts `host`, `host:port` or a URL into the base URL of a node's API, without a trailing
- * slash. The port defaults to 8080 for a host, and to the scheme's standard port for a URL. Throws
- * an ExitError if the address is invalid.
- */
-export function nodeUrl(text: string): string {
-  const isUrl = /^[a-z][a-z0-9+.-]*:\/\//i.test(text);
-  try {
-    const url = new URL(isUrl ? text : `http://${text}`);
-    const hasExtraParts = url.username !== "" || url.search !== "" || url.hash !== "";
-    if (!/^https?:$/.test(url.protocol) || hasExtraParts) throw new Error("not the URL of an API");
-
-    if (!isUrl && !/:\d+$/.test(text)) url.port = String(API_PORT);
-    return `${url.origin}${url.pathname}`.replace(/\/+$/, "");
-  } catch {
-    const examples = "Use HOST, HOST:PORT or http://HOST:PORT.";
-    throw new ExitError(EXIT.usage, `"${text}" is not a valid address for a Pi. ${examples}`);
-  }
+export interface NodeAddress {
+  /** The base URL of the node's API, without a trailing slash. */
+  readonly base: string;
+  /** How the user wrote the address. `connector.ts` explains what each form means. */
+  readonly form: "host" | "http" | "https";
 }
 
-/** Converts `api.listen` into the `host:port` at which this machine reaches its own node. */
+export interface HostAndPort {
+  /** A name, or an IP address without brackets. */
+  readonly host: string;
+  readonly port: number;
+}
+
+/**
+ * Parses `host`, `host:port` or a URL. The port defaults to 8080 for a host, and to the scheme's
+ * standard port for a URL. Throws an ExitError if the address is invalid.
+ */
+export function nodeAddress(text: string): NodeAddress {
+  if (/^[a-z][a-z0-9+.-]*:\/\//i.test(text)) {
+    const url = parseUrl(text, text);
+    return { base: baseOf(url), form: url.protocol === "https:" ? "https" : "http" };
+  }
+
+  // Requests to a loopback address never leave this computer, so they need no certificate.
+  const isLocal = isOnLoopback(parseUrl(`http://${text}`, text).href);
+  const url = parseUrl(`${isLocal ? "http" : "https"}://${text}`, text);
+  if (!/:\d+(?:\/|$)/.test(text)) url.port = String(API_PORT);
+  return { base: baseOf(url), form: isLocal ? "http" : "host" };
+}
+
+function parseUrl(text: string, typed: string): URL {
+  const url = URL.canParse(text) ? new URL(text) : undefined;
+  const hasExtraParts = url?.username !== "" || url.search !== "" || url.hash !== "";
+  if (!hasExtraParts && /^https?:$/.test(url.protocol)) return url;
+
+  const examples = "Use HOST, HOST:PORT or https://HOST:PORT.";
+  throw new ExitError(EXIT.usage, `"${typed}" is not a valid address for a Pi. ${examples}`);
+}
+
+function baseOf({ origin, pathname }: URL): string {
+  return `${origin}${pathname}`.replace(/\/+$/, "");
+}
+
+export function destinationOf(url: string): HostAndPort {
+  const { hostname, port, protocol } = new URL(url);
+  const usualPort = protocol === "https:" ? 443 : 80;
+  return { host: hostname.replace(/^\[|\]$/g, ""), port: Number(port) || usualPort };
+}
+
+/** Returns a base URL in the form `host:port`, followed by a proxy's path if it has one. */
+export function withoutScheme(base: string): string {
+  const { hostname, pathname } = new URL(base);
+  return `${hostname}:${destinationOf(base).port}${pathname.replace(/\/$/, "")}`;
+}
+
+/** Whether a URL names `localhost` or a loopback address. */
+export function isOnLoopback(url: string): boolean {
+  const { host } = destinationOf(url);
+  return host === "localhost" || isLoopback(host);
+}
+
+/** Converts `api.listen` into the URL at which this machine reaches its own node. */
 export function localNode(listen: string): string {
   // Use IPv4 even for "[::]", which accepts both versions, because IPv6 may be turned off.
-  return listen.replace(/^(?:0\.0\.0\.0|\[::\]):/, "127.0.0.1:");
+  return `http://${listen.replace(/^(?:0\.0\.0\.0|\[::\]):/, "127.0.0.1:")}`;
 }

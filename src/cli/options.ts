@@ -45,7 +45,7 @@ export function apiCommand(command: Command, text: CommandText): Command {
   return described(command, text)
     .option(
       "--node <url>",
-      "the address of the Pi to connect to (default: $WATERCOOLER_NODE, or this computer)",
+      "the Pi to connect to, as HOST, HOST:PORT or a URL (default: $WATERCOOLER_NODE, or this computer)",
     )
     .option(
       "--token <token>",

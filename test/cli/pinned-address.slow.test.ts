@@ -3,7 +3,11 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import test from "node:test";
+import { CertificateTrust } from "#cli/certificate-trust";
 import { NodeClient } from "#cli/client";
+import { Connector } from "#cli/connector";
+import { KnownCertificates } from "#cli/known-certificates";
+import { nodeAddress } from "#cli/node-url";
 import { PinnedAddress } from "#cli/pinned-address";
 
 test("a command keeps using the Pi that watercooler.local resolved to, until that Pi fails", async (context) => {
@@ -19,7 +23,10 @@ test("a command keeps using the Pi that watercooler.local resolved to, until tha
   let lookups = 0;
   const address = new PinnedAddress(async () => [{ address: `127.0.0.${++lookups}`, family: 4 }]);
   const base = `http://watercooler.local:${(server.address() as AddressInfo).port}`;
-  const client = new NodeClient(base, new AbortController().signal, {}, address);
+  const node = nodeAddress(base);
+  const trust = new CertificateTrust(node, new KnownCertificates("/dev/null"), assert.fail);
+  const connector = new Connector(node, trust, undefined, address);
+  const client = new NodeClient(connector, new AbortController().signal);
 
   const first = await Promise.all([client.raw("/"), client.raw("/")]);
   assert.deepEqual([...first, await client.raw("/")], Array(3).fill("127.0.0.1"));

@@ -1,24 +1,29 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { textsIn } from "#base/language/translate";
-import { unreachable } from "#cli/client";
 import { ago, bytes, localTime, quantity, whyText } from "#cli/format";
-import { nodeUrl } from "#cli/node-url";
+import { nodeAddress } from "#cli/node-url";
 import { type Terminal, table, terminalOf } from "#cli/table";
+import { unreachable, unverifiedCertificate } from "#cli/unreachable";
 
 test("a host, a host with a port, or a URL is turned into the API's base URL", () => {
   const cases = [
-    ["pi.local", "http://pi.local:8080"],
-    ["10.0.0.7:81", "http://10.0.0.7:81"],
-    ["[fd00::7]", "http://[fd00::7]:8080"],
-    ["[fd00::7]:81", "http://[fd00::7]:81"],
-    ["http://pi", "http://pi"],
-    ["https://pi.example/office/", "https://pi.example/office"],
+    ["pi.local", "https://pi.local:8080", "host"],
+    ["pi.local:80", "https://pi.local:80", "host"],
+    ["pi.example:443/office", "https://pi.example/office", "host"],
+    ["10.0.0.7:81", "https://10.0.0.7:81", "host"],
+    ["[fd00::7]", "https://[fd00::7]:8080", "host"],
+    ["[fd00::7]:81", "https://[fd00::7]:81", "host"],
+    ["localhost", "http://localhost:8080", "http"],
+    ["127.0.0.1:81", "http://127.0.0.1:81", "http"],
+    ["[::1]", "http://[::1]:8080", "http"],
+    ["http://pi", "http://pi", "http"],
+    ["https://pi.example/office/", "https://pi.example/office", "https"],
   ] as const;
-  for (const [address, base] of cases) assert.equal(nodeUrl(address), base);
+  for (const [address, base, form] of cases) assert.deepEqual(nodeAddress(address), { base, form });
 
   for (const wrong of ["", "ftp://pi", "pi:99999", "http://a@b", "a b", "http://pi/?x=1"]) {
-    assert.throws(() => nodeUrl(wrong), /is not a valid address for a Pi\. Use HOST/, wrong);
+    assert.throws(() => nodeAddress(wrong), /is not a valid address for a Pi\. Use HOST/, wrong);
   }
 });
 
@@ -91,9 +96,9 @@ test("if the service is installed, an error doesn't suggest starting a second no
 });
 
 test("the error for an expired certificate says to renew it", () => {
-  const messageFor = (code: string) => unreachable("https://pi:8443", code).message;
+  const messageFor = (code: string) => unverifiedCertificate("https://pi:8443", code).message;
   assert.match(messageFor("CERT_HAS_EXPIRED"), /Check .* clock, or renew the certificate\.$/);
-  assert.match(messageFor("DEPTH_ZERO_SELF_SIGNED_CERT"), /NODE_EXTRA_CA_CERTS/);
+  assert.match(messageFor("UNABLE_TO_VERIFY_LEAF_SIGNATURE"), /NODE_EXTRA_CA_CERTS/);
 });
 
 test("an actuator's explanation shows temperatures in the office's unit", () => {

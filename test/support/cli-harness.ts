@@ -28,9 +28,16 @@ export class Cli {
   readonly child: ChildProcess;
   readonly ended: Promise<Ended>;
 
-  constructor(args: readonly string[], env: Readonly<Record<string, string>> = {}, cwd = "/") {
+  /** `prefix` is a command that runs the program, for example in a network namespace. */
+  constructor(
+    args: readonly string[],
+    env: Readonly<Record<string, string>> = {},
+    cwd = "/",
+    prefix: readonly string[] = [],
+  ) {
     const clean = { PATH: process.env.PATH ?? "", HOME: "/dev/null", ...PACKAGE_HINTS, ...env };
-    this.child = spawn(process.execPath, [PROGRAM, ...args], { env: clean, cwd });
+    const [command = "", ...words] = [...prefix, process.execPath, PROGRAM, ...args];
+    this.child = spawn(command, words, { env: clean, cwd });
     this.child.stdout?.on("data", (chunk) => {
       this.stdout += chunk;
     });

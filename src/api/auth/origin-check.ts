@@ -5,6 +5,7 @@
 import type { IncomingHttpHeaders, IncomingMessage } from "node:http";
 import { isIP, isIPv4 } from "node:net";
 import { canonicalAddress } from "#base/ip";
+import { isOnOwnLan } from "#base/network/listen";
 import { isTailnetHost, PRIVATE_DOMAIN, tailnetMachine } from "#base/network/private-networks";
 import type { OwnNames } from "../http/own-names.ts";
 
@@ -86,6 +87,19 @@ export function isOwnTailnetHost(
   const [shortName = ""] = ownNames.hostName.split(".");
   const name = parseHost(headers.host ?? "")?.name ?? "";
   return (isFromLocalProxy || isOverTailnet(socket)) && isTailnetNameOf(name, shortName);
+}
+
+/**
+ * Whether a connection is private even without TLS, because it stays on this machine or runs
+ * between two machines in a tailnet. A Pi and a command each check their own end with this.
+ */
+export function isPrivateConnection(socket: IncomingMessage["socket"]): boolean {
+  const { remoteAddress, localAddress } = socket;
+  if (remoteAddress === localAddress) return true;
+
+  // Some ordinary networks use the same address range as Tailscale.
+  const address = canonicalAddress(remoteAddress ?? "");
+  return isOverTailnet(socket) && isTailnetHost(address) && !isOnOwnLan(address);
 }
 
 /** Whether a connection came to this machine's address in a tailnet. */

@@ -19,7 +19,7 @@ export const NOT_TLS = "NOT_TLS";
 export const OTHER_PROGRAM = "OTHER_PROGRAM";
 
 const USUAL_PORTS = {
-  api: "A Pi usually serves HTTP on port 8080, and HTTPS on 8443. Port 7946 is only for other Pis.",
+  api: "A Pi usually serves both HTTP and HTTPS on port 8080. Port 7946 is only for other Pis.",
   mesh: "Pis usually connect to each other on port 7946, not on the dashboard's port.",
 };
 

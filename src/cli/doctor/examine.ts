@@ -12,7 +12,7 @@ import { runProgram } from "#doctor/run-program";
 import { BluezRadio } from "#firmware-bridge/bluetooth/bluez";
 import { createHardware } from "#firmware-bridge/buses/hardware";
 import { checkDataFormat } from "#trust/members/membership-file";
-import { PACKAGE_UNIT } from "../client.ts";
+import { PACKAGE_UNIT } from "../unreachable.ts";
 import { describeFirewallPorts } from "./firewall.ts";
 import { checkNeighbours, checkPeers, checkPort } from "./network.ts";
 import { checkService } from "./service.ts";

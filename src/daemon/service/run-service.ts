@@ -16,6 +16,7 @@ import type { Result } from "#base/result";
 import { pause } from "#base/time/deadline";
 import { systemTimers } from "#base/time/timers";
 import type { Config } from "#config/config";
+import type { SelfDocument } from "#office/status/schemas";
 import { type RunningNode, type RunPorts, startNode } from "../start-node.ts";
 import { updaterFiles } from "../updater-files.ts";
 import { checkPage } from "./dashboard-check.ts";
@@ -51,7 +52,7 @@ export interface NodeRunOptions {
   /** For `--json`: prints one document when the node is ready. Without it, text is printed. */
   readonly onReady: ((document: object) => void) | undefined;
   /** Shows the link that sets up a new office. */
-  onSetup(link: string): void;
+  onSetup(link: string, pi: SelfDocument): Promise<void>;
   /** Reads the configuration again. The error has one line for each mistake. */
   reload(): Promise<Result<Config, readonly string[]>>;
 }
@@ -176,7 +177,7 @@ async function keepRunning(
   // Keep the setup link out of a service's log, because not everyone who can read the log should be
   // able to become the administrator. Root can get the link from the status command.
   const link = notifier === undefined && !run.onReady ? started.value.setupLink() : undefined;
-  if (link !== undefined) run.onSetup(link);
+  if (link !== undefined) await run.onSetup(link, started.value.status());
   if (!run.onReady && !config.isInstalled && config.neighbours.scan === undefined) {
     stdout(SCAN_HINT);
   }

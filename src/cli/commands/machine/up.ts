@@ -117,7 +117,10 @@ async function up(cli: Cli, options: UpOptions): Promise<number> {
   };
   return cli.runNode(initialConfig, {
     onReady: cli.json ? cli.printJson : undefined,
-    onSetup: (link) => void import("../../qr.ts").then((qr) => cli.stdout(qr.setupText(link, cli))),
+    onSetup: async (link, pi) => {
+      const { setupText } = await import("../../setup-text.ts");
+      cli.stdout(setupText(link, pi, cli));
+    },
     reload: async () => {
       const loaded = await tryLoad(cli, options);
       if (!loaded.ok) return loaded;

@@ -30,7 +30,10 @@ import { reviewAfter } from "../access/full-access.ts";
 import { fetchDevices, findByNameOrId } from "../devices/lookup.ts";
 import { defineUpdateActions } from "./updates.ts";
 
-const LOST_OPTION = ["--lost", "for a lost or stolen Pi, also revoke all open join codes"] as const;
+const LOST_OPTION = [
+  "--lost",
+  "for a lost or stolen Pi, also revoke all open join codes and replace the certificate",
+] as const;
 
 const STEPS_AFTER_LOSS =
   "\nAll open join codes have been revoked. Anyone who has the Pi's SD card can read the secrets " +
@@ -252,20 +255,42 @@ async function removePi(
     emptyIfFailed,
   );
 
+  // The office replaces its certificate when it removes a lost Pi.
+  const withdrawn = lost ? (await cli.api.self()).certificate_sha256 : undefined;
+
   const loss = { lost: lost ? "yes" : "no" };
   const query = new URLSearchParams({ ...loss, ...replacement });
   // `reviewAfter` runs the removal, and then lists everything that still has full access to the
   // office.
-  const review = await reviewAfter(cli, { node: id, ...loss }, () =>
-    cli.api.send("DELETE", `/v1/nodes/${id}?${query}`),
-  );
+  const review = await reviewAfter(cli, { node: id, ...loss }, async () => {
+    await cli.api.send("DELETE", `/v1/nodes/${id}?${query}`);
+    if (withdrawn !== undefined) cli.api.connector.trust.forget(withdrawn);
+  });
 
-  const nextSteps = lost ? `\n${review.text}${STEPS_AFTER_LOSS}` : "";
+  const certificateNote = withdrawn === undefined ? "" : await newCertificateText(cli);
+  const nextSteps = lost ? `\n${review.text}${STEPS_AFTER_LOSS}${certificateNote}` : "";
   const removed = `${successor ? "the old " : ""}${name ?? shortId(id)}`;
   cli.report(
     { id, name, successor: successor?.id ?? null, full_access: review.items, dependents },
     `${handover}Permanently removed ${removed}. Its history and any settings that were changed ` +
       `through it are kept.\n${formatDependents(dependents)}${nextSteps}`,
+  );
+}
+
+async function newCertificateText(cli: Cli): Promise<string> {
+  // The request fails if this command has removed the Pi that it is talking to.
+  const self = await cli.api.self().catch(() => undefined);
+  const fingerprint =
+    self?.certificate_sha256 === undefined
+      ? 'the one that "sudo watercooler status" shows on another Pi.'
+      : `this one:\n\n    ${self.certificate_sha256}`;
+
+  return (
+    "\nThe SD card also holds the key of your office's certificate, so the office now uses a new " +
+    "certificate. Commands on other computers will stop and explain how to accept it, and " +
+    "scripts that use a copy of the old certificate need the new one. Browsers will warn " +
+    "administrators again. Before you continue past the warning, compare the certificate's " +
+    `SHA-256 fingerprint with ${fingerprint}\n`
   );
 }
 

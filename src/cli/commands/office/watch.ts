@@ -3,9 +3,8 @@
 import { json } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import * as v from "valibot";
-import { EXIT, type ExitError } from "#base/exit";
+import { EXIT, ExitError } from "#base/exit";
 import type { Degrees } from "#base/language/degrees";
-import { failureCode } from "#base/network/connection-failure";
 import { parseJson } from "#base/text/json";
 import { visibleDocument, visibleJson } from "#base/text/visible-text";
 import { SECOND_MS } from "#base/time/time";
@@ -20,10 +19,10 @@ import { listReadings } from "#office/rooms/shared/document-readings";
 import { sensorName } from "#office/rooms/shared/sensor-name";
 import { drawBars } from "../../chart.ts";
 import type { Cli } from "../../cli.ts";
-import { unreachable } from "../../client.ts";
 import { formatReading, kindText, localSeconds, roomTitle, type Zone } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
 import { fetchRoom, resolveTypedRoom } from "../../room-names.ts";
+import { CertificateError } from "../../unreachable.ts";
 import { whyUnknown } from "./unknown-reason.ts";
 
 export const commands = {
@@ -71,6 +70,7 @@ async function watch(cli: Cli, options: { readonly room?: string }): Promise<voi
     };
     const error = await readLive(cli, onText);
     if (cli.signal.aborted) return;
+    if (error instanceof CertificateError) throw error;
     if (error !== undefined && error.code !== EXIT.unreachable) throw error;
 
     cli.stderr("watercooler: Lost the connection to the Pi. Reconnecting ...\n");
@@ -82,18 +82,21 @@ async function watch(cli: Cli, options: { readonly room?: string }): Promise<voi
 /** Reads the messages of `/v1/live` until the connection ends. Returns the error, if any. */
 async function readLive(cli: Cli, onText: (text: string) => void): Promise<ExitError | undefined> {
   const { api, signal } = cli;
-  const authorization = await api.authorization();
-  const file = await api.rootSocket();
-  const origin = file === undefined ? api.base.replace(/^http/, "ws") : `ws+unix:${file}:`;
   const { default: WebSocket } = await import("ws");
 
+  const timeout = AbortSignal.timeout(CONNECT_MS_MAX);
+  const connection = await api
+    .connect("public", AbortSignal.any([timeout, signal]))
+    .catch((error: unknown) => api.failure(error, timeout));
+  if (connection instanceof ExitError) return connection;
+
   return new Promise((resolve) => {
-    if (signal.aborted) return resolve(undefined);
-    const socket = new WebSocket(`${origin}/v1/live`, {
+    // The connection is already encrypted if it needs to be, so the scheme is always "ws".
+    const socket = new WebSocket(`${api.base.replace(/^https?/, "ws")}/v1/live`, {
+      createConnection: () => connection.socket,
+      headers: connection.headers,
       handshakeTimeout: CONNECT_MS_MAX,
       maxPayload: MESSAGE_BYTES_MAX,
-      lookup: api.address.lookup,
-      ...(authorization !== undefined && { headers: { authorization } }),
     });
 
     let failure: ExitError | undefined;
@@ -111,11 +114,11 @@ async function readLive(cli: Cli, onText: (text: string) => void): Promise<ExitE
       end();
     });
     socket.on("error", (error: NodeJS.ErrnoException) => {
-      failure ??= unreachable(api.base, failureCode(error));
+      failure ??= api.failure(error);
     });
     socket.on("close", () => {
       // Forget which Pi the host name resolved to, so that the next attempt can reach another one.
-      api.address.release();
+      api.connector.address.release();
       clearTimeout(silence);
       signal.removeEventListener("abort", end);
       resolve(failure);

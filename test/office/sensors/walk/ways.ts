@@ -6,9 +6,10 @@ import { Readable } from "node:stream";
 import type { TestContext } from "node:test";
 import { oncePer } from "#base/once-per";
 import type { Cli } from "#cli/cli";
-import { NodeClient } from "#cli/client";
 import { postReadings } from "#cli/commands/send/post";
 import { ReadingStream } from "#cli/commands/send/stream";
+import { apiClient } from "#cli/connect";
+import type { CliDeps } from "#cli/deps";
 import { Refused } from "#feature/operation";
 import {
   PLATFORM_LIST,
@@ -215,7 +216,8 @@ function createPipe({ context, office, pi }: Site): Device {
 
   return createTextDevice({ platform: "push" }, async (lines) => {
     const { port } = await serveOnce(pi().context);
-    const api = new NodeClient(`http://127.0.0.1:${port}`, context.signal, { token: ADMIN_TOKEN });
+    const deps = { env: {}, homedir: "/dev/null", signal: context.signal } as CliDeps;
+    const api = apiClient(deps, { node: `127.0.0.1:${port}`, token: ADMIN_TOKEN });
     const cli = { api, stderr(_: string) {} } as Cli;
     const stream = new ReadingStream({
       clock: pi().context.clock,
