@@ -45,6 +45,7 @@ const FILES = [
     "/var/lib/watercooler",
     "the data folder, which holds this Pi's private key, office membership and data",
   ],
+  ["~/.config/watercooler/certificates", "the first certificate that each Pi's address presented"],
 ];
 const entries = (pairs) => pairs.map(([term, text]) => entry(term, text));
 

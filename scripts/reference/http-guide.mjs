@@ -24,16 +24,27 @@ Role | Permissions
 \`push\` | Only send readings and report hosts
 \`admin\` | Do everything that an administrator can do
 
-Plain HTTP isn't encrypted, so someone on your network could intercept a password or a token. If that is a concern, use HTTPS or a tunnel. For details, see [Security](security.md).
+Passwords, setup codes, sessions and \`admin\` tokens only work over HTTPS, at \`https://watercooler.local:8080\`. If you send one over plain HTTP from another computer, the Pi responds with status 403. Replace that secret, because someone on your network could have read it. The other tokens work over both HTTP and HTTPS. For details, see [Security](security.md#sign-in-over-https).
 
 ## Set up an office with curl
 
 For these steps, you need an administrator's name and password. Use the account that you created when you installed Watercooler. You can also add an administrator with \`sudo watercooler admins add NAME\` on any Pi, or create the first one by sending the code from the installer's setup link to \`POST /v1/setup\`.
 
+### Save the certificate
+
+Your office has its own certificate, which \`curl\` doesn't know yet. Save it in the file \`watercooler.crt\`, and show its fingerprint:
+
+\`\`\`sh
+openssl s_client -connect watercooler.local:8080 </dev/null | openssl x509 -out watercooler.crt
+openssl x509 -in watercooler.crt -noout -fingerprint -sha256
+\`\`\`
+
+Check that \`sudo watercooler status\` on a Pi shows the same fingerprint. The certificate doesn't list any IP addresses, so see [Send requests over HTTPS](scripting.md#send-requests-over-https) if your computer can't find \`watercooler.local\`.
+
 ### Sign in
 
 \`\`\`sh
-curl http://watercooler.local/v1/sessions \\
+curl --cacert watercooler.crt https://watercooler.local:8080/v1/sessions \\
   --json '{"name":"Nora","password":"correct horse battery staple"}'
 \`\`\`
 
@@ -42,7 +53,8 @@ The response contains a \`token\` that starts with \`wcs_\`. Store it in the she
 ### Create an API token
 
 \`\`\`sh
-curl http://watercooler.local/v1/tokens -H "Authorization: Bearer $SESSION" \\
+curl --cacert watercooler.crt https://watercooler.local:8080/v1/tokens \\
+  -H "Authorization: Bearer $SESSION" \\
   --json '{"name":"Setup script","role":"admin"}'
 \`\`\`
 
@@ -51,7 +63,8 @@ Store the \`token\` from the response in the variable \`TOKEN\`, and the \`id\` 
 ### Create a join code
 
 \`\`\`sh
-curl http://watercooler.local/v1/join-codes -H "Authorization: Bearer $TOKEN" --json '{"uses":2}'
+curl --cacert watercooler.crt https://watercooler.local:8080/v1/join-codes \\
+  -H "Authorization: Bearer $TOKEN" --json '{"uses":2}'
 \`\`\`
 
 The response contains a \`code\` that lets two more Pis join the office within the next 24 hours.
@@ -59,7 +72,8 @@ The response contains a \`code\` that lets two more Pis join the office within t
 ### Add a room
 
 \`\`\`sh
-curl http://watercooler.local/v1/rooms -H "Authorization: Bearer $TOKEN" \\
+curl --cacert watercooler.crt https://watercooler.local:8080/v1/rooms \\
+  -H "Authorization: Bearer $TOKEN" \\
   --json '{"name":"Library","floor":"2"}'
 \`\`\`
 
@@ -70,7 +84,8 @@ A request that creates something returns status 201, with the path of the new re
 This request adds a [sensor for your own script](wiring.md#send-readings-from-a-script). [Device settings](device-settings.md) lists the other platforms. The response contains the device's ID, such as \`desk-x7k2\`. To choose the ID yourself, send it as \`device_id\`.
 
 \`\`\`sh
-curl http://watercooler.local/v1/devices -H "Authorization: Bearer $TOKEN" \\
+curl --cacert watercooler.crt https://watercooler.local:8080/v1/devices \\
+  -H "Authorization: Bearer $TOKEN" \\
   --json '{"name":"Desk","platform":"push","room":"Library"}'
 \`\`\`
 
@@ -79,7 +94,8 @@ curl http://watercooler.local/v1/devices -H "Authorization: Bearer $TOKEN" \\
 A script that only sends readings should have its own token with the role \`push\`.
 
 \`\`\`sh
-curl http://watercooler.local/v1/readings -H "Authorization: Bearer $TOKEN" \\
+curl --cacert watercooler.crt https://watercooler.local:8080/v1/readings \\
+  -H "Authorization: Bearer $TOKEN" \\
   --json '{"sensor":"desk","kind":"temperature","value":21.5}'
 \`\`\`
 
@@ -88,14 +104,16 @@ curl http://watercooler.local/v1/readings -H "Authorization: Bearer $TOKEN" \\
 Send only the [settings](configuration.md) that you want to change. The value \`null\` resets a setting to its default.
 
 \`\`\`sh
-curl -X PATCH http://watercooler.local/v1/settings -H "Authorization: Bearer $TOKEN" \\
+curl --cacert watercooler.crt -X PATCH https://watercooler.local:8080/v1/settings \\
+  -H "Authorization: Bearer $TOKEN" \\
   --json '{"office":{"time_zone":"Europe/Lisbon"}}'
 \`\`\`
 
 ### Revoke the API token
 
 \`\`\`sh
-curl -X DELETE http://watercooler.local/v1/tokens/$TOKEN_ID -H "Authorization: Bearer $SESSION"
+curl --cacert watercooler.crt -X DELETE https://watercooler.local:8080/v1/tokens/$TOKEN_ID \\
+  -H "Authorization: Bearer $SESSION"
 \`\`\`
 
 Requests that use this token now fail with status 401. Everything that you added or changed with the token is kept.
@@ -103,7 +121,8 @@ Requests that use this token now fail with status 401. Everything that you added
 ### Sign out
 
 \`\`\`sh
-curl -X DELETE http://watercooler.local/v1/sessions/current -H "Authorization: Bearer $SESSION"
+curl --cacert watercooler.crt -X DELETE https://watercooler.local:8080/v1/sessions/current \\
+  -H "Authorization: Bearer $SESSION"
 \`\`\`
 
 ## Avoid overwriting someone else's change

@@ -91,7 +91,7 @@ export class CertificateTrust {
     if (authorized) return;
     this.notify(
       `Saved the certificate of ${base} in ${file}. To check that it belongs to your office, ` +
-        'compare its fingerprint with the one that "sudo watercooler status" shows on a Pi:\n\n' +
+        'compare its fingerprint with the one that the "status" command shows on a Pi:\n\n' +
         `    ${fingerprint}\n\n`,
     );
   }

@@ -6,6 +6,7 @@ import { visibleJson } from "#base/text/visible-text";
 import type { NodeClient } from "./client.ts";
 import { apiClient, type NodeApiOptions } from "./connect.ts";
 import type { CliDeps } from "./deps.ts";
+import { downloadCsv } from "./downloads.ts";
 import type { Zone } from "./format.ts";
 import { type Cell, type TerminalColumn, table, terminalOf } from "./table.ts";
 
@@ -55,7 +56,7 @@ export function cliOf(deps: CliDeps, options: NodeApiOptions & { readonly csv?: 
     stdout: (text) => deps.stdout(cli.json ? text : deps.hints.office(text)),
     printData: deps.stdout,
     async printCsv(path) {
-      const { isComplete, parts } = await cli.api.csv(path);
+      const { isComplete, parts } = await downloadCsv(cli.api, path);
       for await (const lines of parts) {
         deps.stdout(lines);
         await deps.flushStdout();

@@ -44,13 +44,14 @@ function certificateNotice(link: string, pi: Pi, subject: string): string[] {
   if (pi.certificate_sha256 === undefined || !usesOfficeCertificate(link, pi)) return [];
 
   return [
-    `${subject} will warn you that the connection isn't private.\n` +
+    `${subject} will warn that the connection isn't private.\n` +
       "This is expected. Your office encrypts the connection with its own certificate,\n" +
       "which your browser doesn't know yet. To be sure that you have reached your Pi,\n" +
       "view the certificate in the browser, and compare its SHA-256 fingerprint with\n" +
       "this one. Some browsers show it in lower case and without colons.",
     `    ${pi.certificate_sha256}`,
-    'If the fingerprints match, select "Advanced" or "Show Details", and continue.',
+    'If the fingerprints match, select "Advanced" or "Show Details", and continue.\n' +
+      "If they differ, stop, because another computer may be pretending to be your Pi.",
   ];
 }
 

@@ -84,7 +84,7 @@ export function changedCertificate(
   return new CertificateError(
     `The certificate of ${withoutScheme(base)} has changed, so the request wasn't sent. This is ` +
       "expected if a lost Pi was removed, or if another office now has this address. Otherwise, " +
-      'someone may be pretending to be your Pi. Run "sudo watercooler status" on a Pi. If it ' +
+      'someone may be pretending to be your Pi. Run the "status" command on a Pi. If it ' +
       `shows the fingerprint ${fingerprint}, ${forget}try again with "--node ${withoutScheme(base)}".`,
   );
 }

@@ -8,6 +8,7 @@ import type { AccessDocument, AuditEventDocument } from "#office/access/schemas"
 import { EXAMPLE_PASSWORD } from "#office/access/shared/passwords";
 import type { RoomDocument } from "#office/rooms/schemas";
 import type { SettingsDocument } from "#office/settings/schemas";
+import type { SelfDocument } from "#office/status/schemas";
 import { launch, skip } from "../dashboard/chromium.ts";
 import { OLIVIA, TokenHolder } from "../support/administrator.ts";
 import { RealOffice } from "../support/real-office.ts";
@@ -21,7 +22,12 @@ const NORA = { name: "Nora", password: OLIVIA.password };
 
 /** Returns each section's first code block by its heading, rewritten to use the Pi at `api`. */
 function blocksFor(api: string): Map<string, string> {
-  const sections = guide.replaceAll("watercooler.local", new URL(api).host).split(/^#+ /m);
+  // The certificate lists the office's name, so HTTPS requests keep it and only connect elsewhere.
+  const { host } = new URL(api);
+  const sections = guide
+    .replaceAll(/(?<!https:\/\/)watercooler\.local(?::8080)?/g, host)
+    .replaceAll("--cacert", `--connect-to ::${host} --cacert`)
+    .split(/^#+ /m);
   return new Map(
     sections.flatMap((section) => {
       const [heading = ""] = section.split("\n");
@@ -32,7 +38,8 @@ function blocksFor(api: string): Map<string, string> {
 }
 
 test("the HTTP guide's curl commands are enough to set up an office", async (context) => {
-  const [node] = await RealOffice.empty(context).add({
+  const office = RealOffice.empty(context);
+  const [node] = await office.add({
     name: "lab",
     office: undefined,
     sensors: [],
@@ -44,7 +51,8 @@ test("the HTTP guide's curl commands are enough to set up an office", async (con
 
   const blocks = blocksFor(api);
   const env: Record<string, string> = { PATH: process.env.PATH ?? "" };
-  const shell = async (script: string) => (await promisify(exec)(script, { env })).stdout;
+  const options = { env, cwd: office.folder };
+  const shell = async (script: string) => (await promisify(exec)(script, options)).stdout;
   const follow = async (heading: string, expected: number) => {
     const command = blocks.get(heading) ?? assert.fail(`the guide has no section "${heading}"`);
     blocks.delete(heading);
@@ -54,6 +62,13 @@ test("the HTTP guide's curl commands are enough to set up an office", async (con
   };
 
   assert.match(await shell(blocks.get("HTTP API") ?? ""), /^(?:\[.*\]\n){3}$/);
+  const { certificate_sha256 } = await node.send<SelfDocument>("GET", "/v1/nodes/self/status");
+  assert.match(
+    await shell(blocks.get("Save the certificate") ?? ""),
+    RegExp(`=${certificate_sha256}`),
+  );
+  blocks.delete("Save the certificate");
+
   env.SESSION = (await follow("Sign in", 201)).token;
   const { token, id } = await follow("Create an API token", 201);
   Object.assign(env, { TOKEN: token, TOKEN_ID: id });

@@ -10,6 +10,7 @@ import { KEY_FILE } from "#trust/keys/identity";
 import type { Cli } from "../../cli.ts";
 import { ApiError, type NodeClient } from "../../client.ts";
 import { apiClient, savedLogin } from "../../connect.ts";
+import { downloadFile } from "../../downloads.ts";
 import { bytes, localTime } from "../../format.ts";
 import { load, tryLoad } from "../../load-config.ts";
 import { localNode } from "../../node-url.ts";
@@ -98,7 +99,7 @@ async function download(cli: Cli, file: string, options: BackupArguments) {
   const path = `/v1/backup?history=${options.withoutHistory ? "without" : "with"}`;
   const startDownload = () => {
     if (cli.isTty) cli.stderr("The Pi is preparing the backup. This can take a few minutes.\n");
-    return cli.api.file(path);
+    return downloadFile(cli.api, path);
   };
 
   try {

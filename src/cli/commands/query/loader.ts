@@ -11,6 +11,7 @@ import { parseTextCell } from "#base/text/csv-cell";
 import { SECOND_MS } from "#base/time/time";
 import type { Cli } from "../../cli.ts";
 import { ApiError } from "../../client.ts";
+import { downloadCsv } from "../../downloads.ts";
 import { applyFilters, type Filters } from "../../filters.ts";
 import { startProgress } from "../../progress.ts";
 import { convertTime, type ListTable, type PastTable, type QueryTable } from "./tables.ts";
@@ -101,7 +102,7 @@ export class TableLoader {
   private async requestExport(path: string) {
     for (let attempt = 1; ; attempt++) {
       try {
-        return await this.cli.api.csv(path);
+        return await downloadCsv(this.cli.api, path);
       } catch (error) {
         const isFetching = error instanceof ApiError && error.status === 503;
         if (!isFetching || attempt === ATTEMPTS_MAX) throw error;
