@@ -42,7 +42,8 @@ const SIGHTINGS = { sightings: [{ mac: "3c:2a:f4:01:02:03", ip: "192.168.20.31" 
 const LIMITS = [{ room: "kitchen" }, { floor: "1", building: "Porto" }, { building: "Porto" }];
 
 async function createOffice(context: TestContext) {
-  const backup = { ...backupFeature, create: () => ({ write: async () => ok({ done: true }) }) };
+  const copies = { write: async () => ok({ done: true }) };
+  const backup = { ...backupFeature, create: () => ({ copies }) };
   const features = [...OFFICE_FEATURES, integrationsFeature, backup as Feature];
   const office = new MemoryOffice(context, { features });
   const lab = await office.add(

@@ -289,7 +289,8 @@ function send(url: string, operation: DocumentedOperation, caller: Caller) {
   };
   return new Promise<IncomingMessage>((resolve, reject) => {
     request(url + target, { ...caller, method, headers, agent: false })
-      .on("response", (response) => resolve(response.resume()))
+      // Read the whole response first, because a Pi only sends one backup at a time.
+      .on("response", (response) => response.on("end", () => resolve(response)).resume())
       .on("upgrade", (response, socket) => {
         socket.destroy();
         resolve(response);

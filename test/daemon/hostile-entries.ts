@@ -86,6 +86,7 @@ export function hostileEntries(
     node: ["", { name: "evil", room: "lab", version: "1", addresses: ["a:1"], api: ["http://a"] }],
     connections: ["", { active: [id] }],
     alive: ["", { uptimeMs: 1 }],
+    package: ["", { name: "watercooler_0.9.0_arm64.deb", sha256: "a".repeat(64) }],
     faults: ["", { faults: [recordOfFault(fault("disk-low", { free_mb: 80 }))] }],
     sample: [
       pick(["box", device, pick(TEXTS)]),

@@ -5,6 +5,7 @@ import test, { type TestContext } from "node:test";
 import { fault } from "#base/problems/fault";
 import { err } from "#base/result";
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { recordAction } from "#office/access/audit/write";
 import type { AuditEventDocument } from "#office/access/schemas";
 import type { AlertDocument } from "#office/alerts/schemas";
 import type { FullAccessDocument, NewJoinCodeDocument } from "#trust/members/schemas";
@@ -202,6 +203,31 @@ test("join codes raise no alert during the setup, and one alert for each creator
   await pi.office.run(SECOND_MS);
   await Promise.all([newCode(pi), newCode(pi), createCode(pi, nora)]);
   assert.deepEqual(await readAlerts(pi), new Set([fault("join-code-created", { by: "root" })]));
+});
+
+test("a person's download of a backup always raises an alert, but only a token's first", async (t) => {
+  const pi = await new TrustedOffice(t).first();
+  await pi.addAdministrator("Nora", PASSWORD);
+  const bea = await pi.addAdministrator("Bea", PASSWORD);
+  const script = await createToken(pi, "Nightly");
+  const downloadWithBoth = async () => {
+    await pi.office.run(SECOND_MS);
+    const authors = [
+      { kind: "administrator", name: "Bea", id: bea.id },
+      { kind: "token", name: "Nightly", id: script.id },
+    ] as const;
+    for (const author of authors) recordAction(pi.context, { author }, "backup-download");
+  };
+  const alert = (by: string, variant: string) => fault("join-code-created", { by, variant });
+
+  await downloadWithBoth();
+  const both = new Set([alert("Bea", "backup"), alert("Nightly", "backup")]);
+  assert.deepEqual(await readAlerts(pi), both);
+
+  pi.host.parts.clock.step(4 * DAY_MS);
+  await downloadWithBoth();
+  await createCode(pi, await pi.signIn("Bea", PASSWORD));
+  assert.deepEqual(await readAlerts(pi), new Set([alert("Bea", "both")]));
 });
 
 test("a session that is dated in the future is listed, and can be ended", async (t) => {
