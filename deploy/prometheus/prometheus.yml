@@ -16,10 +16,10 @@ scrape_configs:
   - job_name: watercooler
     # A sensor can be in another room than its Pi, so keep its own label.
     honor_labels: true
-    # authorization: { credentials_file: watercooler-token }
+    # authorization: { type: Bearer, credentials_file: watercooler-token }
     http_sd_configs:
       - url: http://127.0.0.1:8080/v1/prometheus/targets
-        # authorization: { credentials_file: watercooler-token }
+        # authorization: { type: Bearer, credentials_file: watercooler-token }
       # With a second Pi, the first can be offline. Pis that both list are scraped only once.
       # - url: http://192.168.1.21:8080/v1/prometheus/targets
-      #   authorization: { credentials_file: watercooler-token }
+      #   authorization: { type: Bearer, credentials_file: watercooler-token }
