@@ -6,7 +6,7 @@ import type { X509Certificate } from "node:crypto";
 import type { TLSSocket } from "node:tls";
 import { failureCode } from "#base/network/connection-failure";
 import type { KnownCertificates } from "./known-certificates.ts";
-import { destinationOf, type HostAndPort, type NodeAddress } from "./node-url.ts";
+import { destinationOf, type HostAndPort, type NodeAddress, withoutScheme } from "./node-url.ts";
 import { changedCertificate, unverifiedCertificate } from "./unreachable.ts";
 
 export class CertificateTrust {
@@ -80,7 +80,7 @@ export class CertificateTrust {
     } catch (error) {
       this.unsavedFingerprint = fingerprint;
       this.pendingWarning =
-        `warning: Can't save the certificate of ${base} in ${file} ` +
+        `warning: Can't save the certificate of ${withoutScheme(base)} in ${file} ` +
         `(${failureCode(error as Error)}). The connection is encrypted, but this command wouldn't ` +
         "notice if another computer pretended to be your Pi. To fix this, set XDG_CONFIG_HOME to " +
         "a folder that you can write to.\n";
@@ -90,7 +90,7 @@ export class CertificateTrust {
     // An authority has already vouched for a company's certificate, so there is nothing to compare.
     if (authorized) return;
     this.notify(
-      `Saved the certificate of ${base} in ${file}. To check that it belongs to your office, ` +
+      `Saved the certificate of ${withoutScheme(base)} in ${file}. To check that it belongs to your office, ` +
         'compare its fingerprint with the one that the "status" command shows on a Pi:\n\n' +
         `    ${fingerprint}\n\n`,
     );

@@ -63,14 +63,17 @@ function certificateAdvice(base: string, code: string): string {
     return "Check this computer's clock, or renew the certificate.";
   }
 
-  const advice =
-    "Use a hostname that is listed in the certificate. If your own certificate authority issued " +
-    "it, set NODE_EXTRA_CA_CERTS.";
-  if (code !== "DEPTH_ZERO_SELF_SIGNED_CERT") return advice;
+  if (code !== "DEPTH_ZERO_SELF_SIGNED_CERT") {
+    return (
+      "Use a hostname that is listed in the certificate. If your own certificate authority " +
+      "issued it, set NODE_EXTRA_CA_CERTS."
+    );
+  }
 
   return (
     "The certificate is self-signed, like the one that every office makes for itself. To trust " +
-    `it from now on, run the command once with "--node ${withoutScheme(base)}", without https://.`
+    `it from now on, run the command once with "--node ${withoutScheme(base)}", without https://. ` +
+    "If you have the certificate in a file, you can set NODE_EXTRA_CA_CERTS to its path instead."
   );
 }
 
