@@ -13,7 +13,9 @@ import { type DocumentedOperation, type OpenApi, operationsOf } from "./document
 
 const skip = lanMissing();
 
-type Request = Pick<DocumentedOperation, "method" | "target"> & { readonly body?: string };
+type Request = Pick<DocumentedOperation, "method" | "target"> & {
+  readonly body?: string | undefined;
+};
 
 const SIGN_IN = { method: "POST", target: "/v1/sessions", body: JSON.stringify(OLIVIA) };
 const LIST_TOKENS = { method: "GET", target: "/v1/tokens" };
