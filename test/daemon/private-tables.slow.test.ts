@@ -6,6 +6,7 @@ import { OLIVIA } from "../support/administrator.ts";
 import { ServedPlug } from "../support/fakes/plug-network.ts";
 import { FakePlug } from "../support/fakes/plugs.ts";
 import type { NodeProcess } from "../support/node-process.ts";
+import { certificateAt } from "../support/office-certificate.ts";
 import { RealOffice } from "../support/real-office.ts";
 import { until } from "../support/until.ts";
 
@@ -23,8 +24,9 @@ function sdCardContains({ plan }: NodeProcess, text: string): boolean {
 }
 
 test("a replaced value in a private table is erased from every Pi's SD card", async (context) => {
+  const checkedOneByOne = ["release", "password", "https-certificate"];
   assert.deepEqual(
-    [...Object.keys(ROWS).map((key) => key.split("/")[0]), "password", "release"].sort(),
+    [...Object.keys(ROWS).map((key) => key.split("/")[0]), ...checkedOneByOne].sort(),
     tables.privateLwwMaps.map(({ name }) => name).sort(),
   );
 
@@ -39,6 +41,8 @@ test("a replaced value in a private table is erased from every Pi's SD card", as
     // Write twice, to get `old` onto both SD cards quickly. A Pi only saves other Pis' entries once
     // a minute, unless it has to erase a replaced value.
     await office.change([{ key, value: valueWith("First") }], office.nodes[0]);
+    // Concurrent writes would be a conflict, which keeps both values.
+    await office.agreed();
     await office.change([{ key, value: valueWith(old) }], office.nodes[1]);
     await until(`all cards have ${key}`, () => office.nodes.every((pi) => sdCardContains(pi, old)));
 
@@ -77,4 +81,16 @@ test("a replaced value in a private table is erased from every Pi's SD card", as
     "no card has the old hash",
     () => !office.nodes.some((pi) => sdCardContains(pi, hash)),
   );
+
+  // Removing a lost Pi withdraws the certificate, which is stored in one row with its key.
+  const lines = String(await certificateAt(first.api ?? "")).match(/^.{64}$/gm) ?? [];
+  // These two lines have the serial number and the signature. The end of a database page can only
+  // split one of them.
+  const unique = [lines[0] ?? "", lines.at(-1) ?? ""];
+  const hasCertificate = () => unique.some((line) => sdCardContains(first, line));
+  await until("the card has the certificate", hasCertificate);
+
+  await second.end("SIGKILL");
+  await first.send("DELETE", "/v1/nodes/hall?lost=yes");
+  await until("the card no longer has the old certificate", () => !hasCertificate());
 });
