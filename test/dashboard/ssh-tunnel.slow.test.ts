@@ -6,7 +6,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test, { type TestContext } from "node:test";
 import { NORA } from "../support/guide-office.ts";
-import { keepPackage, skipWithoutDpkg } from "../support/kept-package.ts";
+import { keepPackage, runInstallCommand, skipWithoutDpkg } from "../support/kept-package.ts";
 import { type Host, ip, Lan, lanMissing } from "../support/lan.ts";
 import { inRepository } from "../support/repository.ts";
 import { until, WAIT_MS_MAX } from "../support/until.ts";
@@ -49,10 +49,7 @@ async function openTunnel(context: TestContext, laptop: Host, pi: Host) {
  * join code, so this function then starts the Pi with that code.
  */
 function install(pi: Host, line: string): void {
-  writeFileSync(join(pi.folder, "sudo"), '#!/bin/sh\nexec "$@"\n', { mode: 0o755 });
-  const printed = String(
-    ip("netns", "exec", pi.name, "sh", "-c", `PATH=${pi.folder}:$PATH; ${line}`),
-  );
+  const printed = runInstallCommand(pi, line);
   const [, code] = /installs watercooler: .* --join (\S+)/.exec(printed) ?? assert.fail(printed);
 
   mkdirSync(pi.dataDir, { mode: 0o700 });

@@ -2,6 +2,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { chmodSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { type Host, ip } from "./lan.ts";
 import { inRepository } from "./repository.ts";
 
 const MANIFEST = inRepository("package.json");
@@ -37,4 +38,10 @@ export function keepPackage(folder: string): string {
   const path = join(folder, "packages", `watercooler_${version}_${arch}.deb`);
   execFileSync("dpkg-deb", ["-Znone", "--root-owner-group", "--build", stage, path]);
   return path;
+}
+
+/** Runs the command of "Add a Pi" on a new Pi, and returns what the package's installer prints. */
+export function runInstallCommand(pi: Host, command: string): string {
+  writeFileSync(join(pi.folder, "sudo"), '#!/bin/sh\nexec "$@"\n', { mode: 0o755 });
+  return String(ip("netns", "exec", pi.name, "sh", "-c", `PATH=${pi.folder}:$PATH; ${command}`));
 }
