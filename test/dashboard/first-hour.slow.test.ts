@@ -14,7 +14,7 @@ import { TARGET_RULE } from "../support/office-changes.ts";
 import { until } from "../support/until.ts";
 import { CHROMIUM, card, launch, skip as noBrowser, PHONE, waitForText } from "./chromium.ts";
 import { editRoom } from "./room-page.ts";
-import { sendPassword, signedIn } from "./sign-in.ts";
+import { sendPassword, signedIn, WARNING_ACCEPTED } from "./sign-in.ts";
 
 const MS_MAX = 60_000;
 const TARGET = "/v1/targets/room-0/temperature";
@@ -56,7 +56,11 @@ function pageOpener(t: TestContext, lan: Lan) {
   return async (device: Device, url: string, viewport = { width: 1_280, height: 860 }) => {
     const browser = await launchOn(device, lan);
     browsers.push(browser);
-    const page = await browser.newPage({ viewport, timezoneId: "Europe/Lisbon" });
+    const page = await browser.newPage({
+      viewport,
+      timezoneId: "Europe/Lisbon",
+      ...WARNING_ACCEPTED,
+    });
     page.setDefaultTimeout(MS_MAX);
     await page.goto(url);
     return page;
@@ -74,6 +78,7 @@ test("in the first hour, a second Pi joins, a phone is registered and a target i
   laptop.join("br0", ["10.77.0.51/24"]);
   phone.join("br0", ["10.77.0.50/24"]);
   const piUrl = `http://${pi.address}:8080`;
+  const httpsUrl = `https://${pi.address}:8080`;
 
   pi.membership = "own";
   pi.start();
@@ -81,7 +86,7 @@ test("in the first hour, a second Pi joins, a phone is registered and a target i
   const setupLink = () => pi.get<AccessDocument>("/v1/access")?.setup_link;
   await until("it has a setup link", () => setupLink() !== undefined, MS_MAX);
 
-  const desk = await open(laptop, `${piUrl}/${new URL(setupLink() ?? "").hash}`);
+  const desk = await open(laptop, `${httpsUrl}/${new URL(setupLink() ?? "").hash}`);
   await sendPassword(desk, "Rui", "gravel otter plum sonnet kiosk");
   await signedIn(desk);
 
@@ -171,7 +176,7 @@ test("in the first hour, a second Pi joins, a phone is registered and a target i
   await card(mobile, "Library").waitFor({ state: "detached" });
   await desk.getByRole("button", { name: "Add a room" }).waitFor();
 
-  await desk.goto(`${piUrl}/#/settings/presence`);
+  await desk.goto(`${httpsUrl}/#/settings/presence`);
   await desk.getByLabel("Away after", { exact: true }).fill("20");
   await desk.getByRole("button", { name: "Save" }).click();
   const settings = () => second.get<SettingsDocument>("/v1/settings");
@@ -188,7 +193,7 @@ test("in the first hour, a second Pi joins, a phone is registered and a target i
 
   // Share links lead to the office, not to one Pi.
   const office = /http:\/\/watercooler\.local(?::8080)?\/#token=/;
-  await desk.goto(`${piUrl}/#/access`);
+  await desk.goto(`${httpsUrl}/#/access`);
   await desk.getByRole("button", { name: "Create an API token" }).click();
   await desk.getByLabel("Who or what is it for?").fill("Eva");
   await desk.getByRole("button", { name: "Create token" }).click();
@@ -205,6 +210,8 @@ test("in the first hour, a second Pi joins, a phone is registered and a target i
     [`${piUrl}/v1/people/Eve/hosts/3c:22:fb:01:02:04`, { method: "PUT" }],
   ] as const;
   assert.deepEqual(await tryFrom(desk, attempts), [false, false, false]);
+  const encrypted = attempts.map(([url, init]) => [url.replace(piUrl, httpsUrl), init] as const);
+  assert.deepEqual(await tryFrom(desk, encrypted), [false, false, false]);
 
   // Guests on another network can't change anything either, and are told why.
   await Promise.all([mobile.close(), desk.close()]);
