@@ -13,7 +13,7 @@ import { card, screenshot, toggleAccountMenu } from "../dashboard/chromium.ts";
 import { removePi } from "../dashboard/remove-pi.ts";
 import { signedIn } from "../dashboard/sign-in.ts";
 import { GuideOffice, guideOfficeMissing, NORA, OFFICE_URL } from "../support/guide-office.ts";
-import { type Host, ip } from "../support/lan.ts";
+import { type Host, HTTPS_URL, ip } from "../support/lan.ts";
 import { TARGET_RULE } from "../support/office-changes.ts";
 import { problemPattern, sentencesOf } from "../support/problems.ts";
 import { assertWithin, until } from "../support/until.ts";
@@ -59,6 +59,8 @@ const HAS_FILES = `fetch("/files.json").then((reply) => reply.json()).then((path
   performance.getEntriesByName(location.origin + "/" + paths.at(-1))
     .some(({ initiatorType }) => initiatorType === "fetch"))`;
 
+const target = () => office.working[0]?.get<TargetDocument>("/v1/targets/room-2/temperature");
+
 test("the dashboard, wall screen and door sign keep working when their Pi is lost", {
   skip,
 }, async () => {
@@ -67,13 +69,11 @@ test("the dashboard, wall screen and door sign keep working when their Pi is los
   const wall = await office.open("/wall", profile);
   const { page } = desk;
   await until("the page has all its files", async () => Boolean(await page.evaluate(HAS_FILES)));
-  const target = () => office.working[0]?.get<TargetDocument>("/v1/targets/room-2/temperature");
   /** Opens the door sign of the room that `sendNews` will update once this Pi is lost. */
   const openSign = (lost: Host) =>
     office.open(`/sign?room=room-${office.working.find((pi) => pi !== lost)?.number}`, profile);
 
   await office.working[0]?.change([TARGET_RULE]);
-  await desk.signIn();
 
   const killed = await desk.servingPi();
   let sign = await openSign(killed);
@@ -105,7 +105,6 @@ test("the dashboard, wall screen and door sign keep working when their Pi is los
 
   await card(page, "Room 2").getByRole("button", { name: "Raise the target" }).click();
   await until("the target is higher", () => target()?.value === 20.5);
-  assert.equal(target()?.who, NORA.name, "she is still signed in");
 
   const visitor = await office.open();
   assert.notEqual(await visitor.servingPi(), unplugged);
@@ -114,6 +113,27 @@ test("the dashboard, wall screen and door sign keep working when their Pi is los
   office.plugIn(unplugged);
   await office.allInContact();
   await profile.close();
+});
+
+test("an administrator is still signed in after their Pi is lost", { skip }, async () => {
+  const desk = await office.open();
+  await desk.signIn();
+  await desk.isLive();
+
+  const unplugged = await desk.servingPi();
+  const lostMs = performance.now();
+  office.unplug(unplugged);
+  await office.sendNews(desk);
+  // An encrypted page follows the office's name, whose address Chromium caches for a minute.
+  assertWithin(performance.now() - lostMs, 70_000);
+
+  await card(desk.page, "Room 2").getByRole("button", { name: "Raise the target" }).click();
+  await until("the target is higher", () => target()?.value === 21);
+  assert.equal(target()?.who, NORA.name);
+
+  await desk.page.context().close();
+  office.plugIn(unplugged);
+  await office.allInContact();
 });
 
 /**
@@ -241,18 +261,20 @@ test("all tabs sign in and out together, and the browser never stores the passwo
   skip,
 }, async () => {
   const profile = await office.newProfile();
-  const earlier = await office.open("/", profile);
+  const earlier = await office.open(HTTPS_URL, profile);
   const tab = await office.open("/", profile);
 
   const answer = tab.page.waitForResponse("**/v1/sessions");
   await tab.signIn();
-  const later = await office.open("/", profile);
+  const later = await office.open(HTTPS_URL, profile);
   await signedIn(earlier.page);
   await signedIn(later.page);
 
   const { created_at, expires_at } = await (await answer).json();
   assert.equal(Math.round((Date.parse(expires_at) - Date.parse(created_at)) / 3_600_000), 12);
   assert.ok(!String(await tab.page.evaluate(DUMP_STORAGE)).includes(NORA.password));
+  const plain = await office.open("/", profile);
+  assert.doesNotMatch(String(await plain.page.evaluate(DUMP_STORAGE)), /wcs_/);
 
   await toggleAccountMenu(later.page);
   await later.page.getByRole("button", { name: "Sign out" }).click();

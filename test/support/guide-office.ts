@@ -22,7 +22,7 @@ import type { SelfDocument } from "#office/status/schemas";
 import { CHROMIUM, launch, skip as noBrowser } from "../dashboard/chromium.ts";
 import { sendPassword, signedIn, signIn, WARNING_ACCEPTED } from "../dashboard/sign-in.ts";
 import { BOX } from "./devices.ts";
-import { Host, ip, Lan, lanMissing, SWITCH } from "./lan.ts";
+import { Host, HTTPS_URL, ip, Lan, lanMissing, SWITCH } from "./lan.ts";
 import { Device } from "./lan-devices.ts";
 import { underLoad, until, WAIT_MS_MAX } from "./until.ts";
 
@@ -224,12 +224,12 @@ export class GuideOffice {
     return tab;
   }
 
-  /** Opens the office's address while only this Pi's answers to the name get through. */
+  /** Opens the office's encrypted address while only this Pi's answers to the name get through. */
   async openThrough(pi: Host): Promise<Tab> {
     const end = dropPackets(`iifname "wcm*" iifname != "wcm${pi.number}" udp dport 5353`);
     try {
       await until("the name leads to it", () => this.resolve() === pi.address);
-      const tab = await this.open();
+      const tab = await this.open(HTTPS_URL);
       assert.equal(await tab.servingPi(), pi);
       return tab;
     } finally {
