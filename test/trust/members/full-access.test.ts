@@ -218,7 +218,10 @@ test("a person's download of a backup always raises an alert, but only a token's
     ] as const;
     for (const author of authors) recordAction(pi.context, { author }, "backup-download");
   };
-  const alert = (by: string, variant: string) => fault("join-code-created", { by, variant });
+  const alert = (by: string, variant: string) => {
+    const figures = { by, variant };
+    return fault("join-code-created", figures);
+  };
 
   await downloadWithBoth();
   const both = new Set([alert("Bea", "backup"), alert("Nightly", "backup")]);
