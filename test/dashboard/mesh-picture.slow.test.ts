@@ -175,7 +175,7 @@ test("the picture doesn't claim that the Pis are in sync while none is respondin
   await stop();
   await page
     .locator(".mesh-picture")
-    .getByRole("heading", { name: "No Pi is responding" })
+    .getByRole("heading", { name: "No connection to the Pis" })
     .waitFor();
   assert.equal(await page.getByText("Serving dashboard").count(), 0);
 });

@@ -131,7 +131,7 @@ test("the dashboard distinguishes a proxy that blocks WebSockets from an offline
 
   await openSignInDialog(page);
   await sendPassword(page, LOGIN.name, LOGIN.password);
-  await page.getByText("a proxy is replacing the Host header").waitFor();
+  await page.getByText("configure the proxy to forward the Host header unchanged").waitFor();
   await page.keyboard.press("Escape");
 
   // The proxy still responds, with status 502.

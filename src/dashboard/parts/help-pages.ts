@@ -30,7 +30,7 @@ export const HELP_PAGES = {
 
   // Sections within a view
   chips: "wiring.html#look-up-a-chip",
-  encryption: "security.html#sign-in-over-https",
+  certificate: "security.html#sign-in-over-https",
   privacy: "security.html#what-is-stored-about-people",
   updates: "operations.html#update-watercooler",
   backups: "operations.html#back-up-and-restore",
