@@ -21,6 +21,8 @@ const ROUNDS = 10;
 const SIGNED_IN_MS_MAX = 70_000;
 const VISITOR_MS_MAX = 10_000;
 
+const SIX_REQUESTS = `for (let n = 0; n < 6; n++) void fetch("/v1/rooms?" + n).catch(() => {})`;
+
 const inSeconds = (times: readonly number[]) => times.map((ms) => (ms / 1_000).toFixed(1));
 
 test(`after one accepted warning, a signed-in page survives its Pi ${ROUNDS} times in a row`, {
@@ -58,6 +60,9 @@ test(`after one accepted warning, a signed-in page survives its Pi ${ROUNDS} tim
 
     const lostMs = performance.now();
     office.unplug(pi);
+    // Requests that are sent before the page notices the loss block the browser's connections.
+    if (round === 0) await page.evaluate(SIX_REQUESTS);
+    if (round % 2 === 1) await admin.show("#/access");
     await office.sendNews(visitor);
     visitorMs.push(performance.now() - lostMs);
 
@@ -69,6 +74,7 @@ test(`after one accepted warning, a signed-in page survives its Pi ${ROUNDS} tim
     }
     await otherPi.waitFor();
 
+    await admin.show("#/");
     const action = round % 2 === 0 ? "Raise the target" : "Lower the target";
     await card(page, "Room 2").getByRole("button", { name: action }).click();
     await until("the target has changed", () => target()?.value !== before);

@@ -5,8 +5,16 @@
 // Pi without power blocks one of them for up to two minutes, even if it is aborted. WebSockets don't
 // count towards that limit. So after the page has lost its live socket, it "knocks" with a
 // WebSocket, and its requests wait for the result.
+//
+// The requests of the few seconds before the page noticed the loss may already block all six
+// connections. So for a while, later requests take a "detour" through other connections.
 
 export const IS_HTTPS = location.protocol === "https:";
+
+/** An operating system stops trying to connect after little more than two minutes. */
+const DETOUR_MS = 150_000;
+
+let detour: { readonly options: RequestInit; readonly endsMs: number } | undefined;
 
 /** Whether the latest knock has ended in time, which shows that a request won't hang either. */
 let hasKnockEnded = Promise.resolve(true);
@@ -28,10 +36,23 @@ export function forgetKnock(): void {
   hasKnockEnded = Promise.resolve(true);
 }
 
+/** Keeps later requests to the page's origin from waiting behind those that were sent so far. */
+export function startDetour(): void {
+  // Browsers keep separate connections for requests with and without cookies, so use the others.
+  const credentials = detourOptions()?.credentials === "omit" ? "same-origin" : "omit";
+  // Chromium's cache makes a request wait up to 20 seconds for an earlier one with the same URL.
+  const options: RequestInit = { credentials, cache: "no-store" };
+  detour = { options, endsMs: performance.now() + DETOUR_MS };
+}
+
+function detourOptions(): RequestInit | undefined {
+  return detour && performance.now() < detour.endsMs ? detour.options : undefined;
+}
+
 /** Like `fetch`, but rejects instead of sending a request to the page's origin that would hang. */
 export async function fetchUnlessSilent(url: string, init: RequestInit): Promise<Response> {
-  const isForHome = new URL(url, location.href).origin === location.origin;
-  if (isForHome && !(await hasKnockEnded)) throw new Error(`No Pi answers at ${location.origin}.`);
+  if (new URL(url, location.href).origin !== location.origin) return fetch(url, init);
+  if (!(await hasKnockEnded)) throw new Error(`No Pi answers at ${location.origin}.`);
 
-  return fetch(url, init);
+  return fetch(url, { ...init, ...detourOptions() });
 }
