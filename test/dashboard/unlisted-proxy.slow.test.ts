@@ -15,7 +15,9 @@ const proxyScript = (host: string) => `
     const { method, url: path } = request;
     const headers = { ...request.headers, "x-forwarded-for": "10.77.0.60" };
     const forward = (reply) => reply.pipe(response.writeHead(reply.statusCode, reply.headers));
-    request.pipe(http.request({ host: "${host}", port: 8080, method, path, headers }, forward));
+    // Don't reuse connections, because the Pi closes one after refusing its WebSocket.
+    const options = { host: "${host}", port: 8080, method, path, headers, agent: false };
+    request.pipe(http.request(options, forward).on("error", () => response.destroy()));
   }).listen(${new URL(PROXY_URL).port}, () => console.log("listening"));
 `;
 
