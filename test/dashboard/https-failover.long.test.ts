@@ -55,13 +55,13 @@ test(`after one accepted warning, a signed-in page survives its Pi ${ROUNDS} tim
 
   for (let round = 0; round < ROUNDS; round++) {
     const pi = await admin.servingPi();
-    const visitor = await office.openThrough(pi);
+    const visitor = await office.openThrough(pi, OFFICE_URL);
     const before = target()?.value;
 
     const lostMs = performance.now();
     office.unplug(pi);
     // Requests that are sent before the page notices the loss block the browser's connections.
-    if (round === 0) await page.evaluate(SIX_REQUESTS);
+    if (round % 2 === 0) await page.evaluate(SIX_REQUESTS);
     if (round % 2 === 1) await admin.show("#/access");
     await office.sendNews(visitor);
     visitorMs.push(performance.now() - lostMs);

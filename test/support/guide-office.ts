@@ -224,12 +224,12 @@ export class GuideOffice {
     return tab;
   }
 
-  /** Opens the office's encrypted address while only this Pi's answers to the name get through. */
-  async openThrough(pi: Host): Promise<Tab> {
+  /** Opens an address with the office's name while only this Pi's answers to the name get through. */
+  async openThrough(pi: Host, url = HTTPS_URL): Promise<Tab> {
     const end = dropPackets(`iifname "wcm*" iifname != "wcm${pi.number}" udp dport 5353`);
     try {
       await until("the name leads to it", () => this.resolve() === pi.address);
-      const tab = await this.open(HTTPS_URL);
+      const tab = await this.open(url);
       assert.equal(await tab.servingPi(), pi);
       return tab;
     } finally {
