@@ -131,6 +131,10 @@ test("an administrator's secrets need an encrypted connection", { skip }, async 
       `${HTTPS_URL}/?sign-in`,
     );
     assert.equal(targetOf(laptop, HTTPS_URL, ...pi.httpsOptions()), `${HTTPS_URL}/?sign-in`);
+    assert.equal(
+      curl(laptop, ["-w", "%{redirect_url}", `${plainUrl}/sign-in/sign?room=lab`]),
+      `https://${pi.address}:8080/sign?room=lab&sign-in`,
+    );
     assert.equal(targetOf(pi, plainUrl), "http://localhost:8080/?sign-in");
   });
 

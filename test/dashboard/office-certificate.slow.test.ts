@@ -10,10 +10,11 @@ import { connect } from "node:tls";
 import type { Page } from "playwright-core";
 import type { AccessDocument } from "#office/access/schemas";
 import type { NodeDocument } from "#office/nodes/schemas";
+import type { SelfDocument } from "#office/status/schemas";
 import { OLIVIA } from "../support/administrator.ts";
 import type { NodeProcess } from "../support/node-process.ts";
 import { RealOffice } from "../support/real-office.ts";
-import { WAIT_MS_MAX } from "../support/until.ts";
+import { until, WAIT_MS_MAX } from "../support/until.ts";
 import { launch, skip, WALL, WHOLE_CHROMIUM } from "./chromium.ts";
 import { inspect } from "./inspect.ts";
 import {
@@ -120,6 +121,48 @@ test("an administrator accepts one warning, and another after removing lost Pis"
 
   await lab.end("SIGKILL");
   await notice.getByText("This page can't reach its Pi.").waitFor();
+});
+
+test("the page's own Pi can be removed as lost, together with another Pi", {
+  skip,
+}, async (context) => {
+  const office = await RealOffice.start(context, ["lab", "hall", "attic"]);
+  const [lab, hall] = office.nodes as [NodeProcess, NodeProcess];
+  await office.addAdministrator();
+  const certificateOf = async (pi: NodeProcess) =>
+    (await pi.get<SelfDocument>("/v1/nodes/self/status"))?.certificate_sha256;
+  await until("both Pis have the same certificate", async () => {
+    const certificate = await certificateOf(lab);
+    return certificate !== undefined && certificate === (await certificateOf(hall));
+  });
+  const withdrawn = await certificateOf(lab);
+  const page = await newPage(context);
+  const dialog = page.getByRole("dialog");
+
+  await page.goto(`http://${HOST}:${portOf(lab)}/?lang=en#/pis/lab`);
+  await openSignInDialog(page);
+  await continueToEncryptedPage(page);
+  await acceptWarning(page);
+  await sendPassword(page, OLIVIA.name, OLIVIA.password);
+  await signedIn(page);
+  assert.equal(page.url(), `https://${HOST}:${portOf(lab)}/?lang=en#/pis/lab`);
+
+  await page.getByRole("button", { name: "Actions for lab" }).click();
+  await page.getByText("Remove or replace").click();
+  await dialog.getByText("Yes", { exact: true }).click();
+  await dialog.getByRole("checkbox", { name: /^attic/ }).check();
+  await dialog.getByRole("button", { name: "Remove lab" }).click();
+
+  await page.getByText(/^lab was removed\. Anyone who has the SD card/).waitFor();
+  await until("the remaining Pi has a new certificate", async () => {
+    return ![undefined, withdrawn].includes(await certificateOf(hall));
+  });
+  const remaining = await hall.get<NodeDocument[]>("/v1/nodes?all=yes");
+  assert.deepEqual(
+    remaining?.map(({ name }) => name),
+    ["hall"],
+  );
+  await inspect(page, "own-pi-removed");
 });
 
 test("a browser that has imported the office's certificate shows no warning", {

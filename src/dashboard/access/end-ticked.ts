@@ -1,7 +1,8 @@
 // Sends the requests that end the items which the user has ticked in a `FullAccessList`.
 //
 // Their order matters. A ticked Pi counts as lost, and removing a lost Pi replaces the office's
-// certificate, after which an HTTPS page can't send requests until it is reloaded.
+// certificate, after which an HTTPS page can't send requests until it is reloaded. So only the last
+// request reports a loss, which protects the office from all the Pis that were removed before it.
 
 import type { FullAccessDocument } from "#trust/members/schemas";
 import { type FailedRequest, send, type WriteResult } from "../connection/requests.ts";
@@ -11,6 +12,7 @@ import type { Fields } from "../forms/forms.tsx";
 type Item = FullAccessDocument;
 
 const NOT_FOUND = 404;
+const REMOVAL_MS_MAX = 30_000;
 
 const COLLECTIONS: Record<Item["kind"], string> = {
   administrator: "/v1/administrators",
@@ -24,36 +26,60 @@ export function endsByDefault({ on_removal }: Item): boolean {
   return on_removal === "ends" || on_removal === "ends-unless-kept";
 }
 
-export function hasTickedPi(list: Read<Item[]>, ticked: Fields): boolean {
-  return pathsToDelete(list, ticked).pis.length > 0;
+/** Whether the user has ticked a Pi while removing their own account. Both would have to come last. */
+export function hasTwoLastRequests(list: Read<Item[]>, ticked: Fields): boolean {
+  const endsOwnAccess = list.data?.some((item) => item.is_in_use && item.on_removal === "ends");
+  return endsOwnAccess === true && pathsToDelete(list, ticked).pis.length > 0;
 }
 
 /** Ends the ticked items, and stops at the first failure. */
 export function endTicked(list: Read<Item[]>, ticked: Fields): Promise<WriteResult> {
   const { others, pis } = pathsToDelete(list, ticked);
-  return deleteAll([...others, ...pis]);
+  return deleteAll([...others, ...withLastAsLost(pis)]);
+}
+
+interface PiRemoval {
+  readonly id: string;
+  readonly lost: "yes" | "no";
+  readonly successor: string | undefined;
+}
+
+/** Ends the ticked items, and then removes a Pi. That comes last, because it may be the page's Pi. */
+export async function removePiWithTicked(
+  list: Read<Item[]>,
+  ticked: Fields,
+  { id, lost, successor }: PiRemoval,
+): Promise<WriteResult> {
+  const { others, pis } = pathsToDelete(list, ticked);
+  const before = await deleteAll([...others, ...pis]);
+  if (!before.ok) return before;
+
+  const query = new URLSearchParams({ lost: pis.length > 0 ? "yes" : lost });
+  if (successor !== undefined) query.set("successor", successor);
+
+  // A Pi that removes itself closes the live socket, which would normally abort this request.
+  const request = new AbortController();
+  setTimeout(() => request.abort(), REMOVAL_MS_MAX);
+  return send("DELETE", `/v1/nodes/${id}?${query}`, undefined, { signal: request.signal });
 }
 
 /**
- * Ends the ticked items, and removes the administrator or Pi at `path`. The dialog disappears with
- * that removal, so a later failure is returned as the document of a successful result.
+ * Ends the ticked items, and removes the administrator at `path`. The dialog disappears with that
+ * removal, so a later failure is returned as the document of a successful result.
  */
-export async function removeWithTicked(
+export async function removeAdministratorWithTicked(
   list: Read<Item[]>,
   ticked: Fields,
   path: string,
 ): Promise<WriteResult<FailedRequest | undefined>> {
   const { others, pis } = pathsToDelete(list, ticked);
-  // Nothing can follow the removal of the user's own account, or of the page's own Pi.
-  const endsOwnAccess = list.data?.some((item) => item.is_in_use && item.on_removal === "ends");
-
-  const before = await deleteAll(endsOwnAccess ? [...others, ...pis] : others);
+  const before = await deleteAll(others);
   if (!before.ok) return before;
 
   const removal = await send("DELETE", path);
   if (!removal.ok) return removal;
 
-  const after = await deleteAll(endsOwnAccess ? [] : pis);
+  const after = await deleteAll(withLastAsLost(pis));
   return { ok: true, document: after.ok ? undefined : after };
 }
 
@@ -61,13 +87,14 @@ export async function removeWithTicked(
 function pathsToDelete(list: Read<Item[]>, ticked: Fields) {
   const items = (list.data ?? []).filter((item) => item.id in ticked && !endsByDefault(item));
   const pathOf = ({ kind, id }: Item) => `${COLLECTIONS[kind]}/${id}`;
-  const pis = items.filter(({ kind }) => kind === "pi").map(pathOf);
-
   return {
     others: items.filter(({ kind }) => kind !== "pi").map(pathOf),
-    // Reporting the last Pi as lost is enough, because that protects the office from all of them.
-    pis: pis.map((path, index) => (index === pis.length - 1 ? `${path}?lost=yes` : path)),
+    pis: items.filter(({ kind }) => kind === "pi").map(pathOf),
   };
+}
+
+function withLastAsLost(pis: readonly string[]): string[] {
+  return pis.map((path, index) => (index === pis.length - 1 ? `${path}?lost=yes` : path));
 }
 
 async function deleteAll(paths: readonly string[]): Promise<WriteResult> {

@@ -2,12 +2,12 @@
 // office, such as API tokens, so that the user can end those at the same time.
 
 import type { AdministratorDocument } from "#office/access/schemas";
-import { errorText } from "../connection/requests.ts";
+import { errorText, failure } from "../connection/requests.ts";
 import { type Fields, Form } from "../forms/forms.tsx";
 import { SecondaryButton } from "../parts/controls.tsx";
 import { Dialog } from "../parts/dialog.tsx";
 import { useTexts } from "../texts/locale.ts";
-import { removeWithTicked } from "./end-ticked.ts";
+import { hasTwoLastRequests, removeAdministratorWithTicked } from "./end-ticked.ts";
 import { FullAccessList, useFullAccess } from "./full-access.tsx";
 
 export interface DialogProps {
@@ -43,10 +43,13 @@ export function RemoveAdministrator({ person: { id, name }, close }: DialogProps
     .map((item) => item.id);
 
   const submit = async (ticked: Fields) => {
+    if (hasTwoLastRequests(list, ticked)) return failure(t("review.pisFirst"));
+
     // `ticked` has a key for the ID of each ticked item.
     const kept = revokedByDefaultIds.filter((itemId) => !(itemId in ticked));
     const query = kept.length > 0 ? `?keep=${kept.join(",")}` : "";
-    const result = await removeWithTicked(list, ticked, `/v1/administrators/${id}${query}`);
+    const path = `/v1/administrators/${id}${query}`;
+    const result = await removeAdministratorWithTicked(list, ticked, path);
     if (!result.ok) return result;
 
     const sentences = [

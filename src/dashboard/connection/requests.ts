@@ -86,7 +86,7 @@ export async function send<T = unknown>(
   method: Method,
   path: string,
   body?: unknown,
-  options: Pick<RequestOptions, "ifMatch"> = {},
+  options: Pick<RequestOptions, "ifMatch" | "signal"> = {},
 ): Promise<WriteResult<T>> {
   const result = await sendIfAllowed<T>(method, path, body, options);
   if (result.ok || isSignedIn() || !lacksPermission(result)) return result;
@@ -100,7 +100,7 @@ export async function sendIfAllowed<T = unknown>(
   method: Method,
   path: string,
   body?: unknown,
-  options: Pick<RequestOptions, "ifMatch"> = {},
+  options: Pick<RequestOptions, "ifMatch" | "signal"> = {},
 ): Promise<WriteResult<T>> {
   const result = await sendAsUserOrVisitor<T>(path, { method, body, ...options });
   if (result.ok && method !== "GET") writeCount.set(writeCount.value + 1);

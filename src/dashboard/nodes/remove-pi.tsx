@@ -4,11 +4,11 @@
 import { useState } from "preact/hooks";
 import type { DeviceDocument } from "#office/devices/schemas";
 import type { NodeDocument } from "#office/nodes/schemas";
-import { hasTickedPi, removeWithTicked } from "../access/end-ticked.ts";
+import { removePiWithTicked } from "../access/end-ticked.ts";
 import { FullAccessList, useFullAccess } from "../access/full-access.tsx";
 import { ADD_PI_HREF } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
-import { errorText, fetchDocument } from "../connection/requests.ts";
+import { fetchDocument } from "../connection/requests.ts";
 import { Dependents, dependentsPath, isChecking, useDependents } from "../forms/dependents.tsx";
 import { Choice, type Fields, Form } from "../forms/forms.tsx";
 import { RadioButtons } from "../parts/controls.tsx";
@@ -75,7 +75,6 @@ interface FormProps extends Omit<Props, "office"> {
 /** Confirms the removal, asks whether the Pi was stolen, and offers to revoke related access. */
 function RemovalForm({ pi, successor, button, removed, close }: FormProps) {
   const t = useTexts("access");
-  const tCommon = useTexts("common");
   const [isStolen, setStolen] = useState(false);
   const lost = isStolen ? "yes" : "no";
   // Load everything that has full access to the office, so that the user can tick what to revoke.
@@ -88,20 +87,16 @@ function RemovalForm({ pi, successor, button, removed, close }: FormProps) {
   const submit = async (ticked: Fields) => {
     // Fetch the devices now, while they still belong to this Pi, to name them in the summary.
     const devices = (await fetchDocument<DeviceDocument[]>("/v1/devices")) ?? [];
-    const query = successor ? `&successor=${successor.id}` : "";
-    // Only the last request may replace the certificate, and a ticked Pi is removed after this one.
-    const lostNow = hasTickedPi(accessList, ticked) ? "no" : lost;
-    const path = `/v1/nodes/${pi.id}?lost=${lostNow}${query}`;
-    const result = await removeWithTicked(accessList, ticked, path);
+    const removal = { id: pi.id, lost, successor: successor?.id } as const;
+    const result = await removePiWithTicked(accessList, ticked, removal);
     if (!result.ok) return result;
 
     const moved = devices.filter((device) => device.node === pi.id).map(({ name }) => `“${name}”`);
     const sentences = [
       successor ? t("piReplaced", { ...names, room: roomName(pi.room) }) : t("piRemoved", names),
       successor && moved.length > 0 && t("devicesMoved", { devices: moved.join(", ") }),
-      result.document && t("review.pisRemain", { reason: errorText(result.document, tCommon) }),
       isStolen && t("changeSecrets"),
-      (isStolen || result.document) && t("review.again"),
+      isStolen && t("review.again"),
     ];
     removed(sentences.filter(Boolean).join(" "));
     return result;

@@ -52,6 +52,9 @@ export class OfficeCertificate implements Service {
    * moment, so this waits until every Pi has disconnected it.
    */
   async replace(): Promise<void> {
+    // A Pi that has removed itself leaves this to the others.
+    if (this.context.mesh.isForgotten) return;
+
     await pause(this.context.timers, 2 * REMOVAL_NOTICE_MS);
     await this.mintIfMissing();
   }
