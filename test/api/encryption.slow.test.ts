@@ -7,7 +7,8 @@ import test from "node:test";
 import type { AccessDocument } from "#office/access/schemas";
 import type { SelfDocument } from "#office/status/schemas";
 import { OLIVIA } from "../support/administrator.ts";
-import { CURL_LIMITS, type Host, HTTPS_URL, Lan, lanMissing } from "../support/lan.ts";
+import { CURL_LIMITS, type Host, HTTPS_URL, ip, Lan, lanMissing } from "../support/lan.ts";
+import { until } from "../support/until.ts";
 import { OPERATIONS } from "./declared-operations.ts";
 import { type DocumentedOperation, type OpenApi, operationsOf } from "./documented-node.ts";
 
@@ -155,6 +156,17 @@ test("an administrator's secrets need an encrypted connection", { skip }, async 
     pi.addAddress("100.64.0.1/24");
     laptop.addAddress("100.64.0.2/24");
     assert.match(send(laptop, "http://100.64.0.1:8080", SIGN_IN), /^403 .*encrypted connection/s);
+  });
+
+  await context.test("a container's published port works at localhost", async () => {
+    // Such requests come from the container's gateway.
+    ip("-n", pi.name, "route", "add", "default", "via", laptop.address);
+    const atLocalhost = [...withToken(session), ...withHeaders("Host: localhost:8080")];
+
+    await until("the gateway is known", () =>
+      sendPlain(LIST_TOKENS, atLocalhost).startsWith("200"),
+    );
+    assert.match(sendPlain(LIST_TOKENS, withToken(session)), REFUSED);
   });
 
   await context.test("a trusted proxy may forward secrets", async () => {
