@@ -8,10 +8,11 @@ import { limitSentences } from "#office/report/shared/limits";
 import "./report.css";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import type { Formats } from "#base/language/formats";
+import type { CalendarPeriod } from "#base/time/period";
 import { localDate } from "#base/time/week";
 import type { ReportDocument } from "#office/report/schemas";
 import { findingSentences } from "#office/report/shared/findings";
-import { parsePeriod, type ReportPeriod } from "#office/report/shared/period";
+import { parseReportPeriod } from "#office/report/shared/period";
 import { floorsCalled } from "#office/rooms/shared/floor-key";
 import { nodeNowMs } from "../browser/node-clock.ts";
 import type { LiveOffice } from "../connection/office.ts";
@@ -69,7 +70,7 @@ export function ReportView({ office, period, floor }: Props) {
   const length = isWeek ? "week" : "month";
   // Only dates matter here, so the office's local time can be treated as if it were UTC.
   const nowMs = localDate(report?.time_zone ?? "UTC", nodeNowMs()).getTime();
-  const findPeriod = (name = "") => parsePeriod(name, "UTC", nowMs);
+  const findPeriod = (name = "") => parseReportPeriod(name, "UTC", nowMs);
   const shownPeriod = findPeriod(report?.period ?? query.get("period") ?? "");
   const newest = findPeriod(`this-${length}`);
   const isCurrentPeriod = shownPeriod?.name === newest?.name;
@@ -78,7 +79,7 @@ export function ReportView({ office, period, floor }: Props) {
   const since = space.data?.since;
   const periods = useMemo(() => {
     const listed = new Map<string, string>();
-    const listFrom = (first: ReportPeriod | undefined, direction: "previous" | "next") => {
+    const listFrom = (first: CalendarPeriod | undefined, direction: "previous" | "next") => {
       let next = first;
       for (let count = 0; next && count < PERIODS[length] && !listed.has(next.name); count++) {
         listed.set(next.name, periodTitle(next, formats));
@@ -88,7 +89,10 @@ export function ReportView({ office, period, floor }: Props) {
 
     listFrom(newest, "previous");
     if (since)
-      listFrom(parsePeriod(`this-${length}`, "UTC", Math.min(nowMs, Date.parse(since))), "next");
+      listFrom(
+        parseReportPeriod(`this-${length}`, "UTC", Math.min(nowMs, Date.parse(since))),
+        "next",
+      );
     listFrom(shownPeriod, "previous");
     return [...listed].sort(([left], [right]) => right.localeCompare(left));
   }, [newest?.name, shownPeriod?.name, since, formats]);
@@ -214,7 +218,7 @@ function Contents({ report, presentRooms }: FiguresProps) {
 }
 
 /** Formats a period in UTC as "December 2026" or "14 Dec – 20 Dec 2026". */
-function periodTitle({ name, fromMs, toMs }: ReportPeriod, formats: Formats): string {
+function periodTitle({ name, fromMs, toMs }: CalendarPeriod, formats: Formats): string {
   return name.includes("W")
     ? `${formats.date(fromMs)} – ${formats.date(toMs - 1, "dayAndYear")}`
     : formats.date(fromMs, "month");

@@ -5,7 +5,7 @@
 // example, "taken" covers "occupied" and "busy", and "nodes" covers "Pi".
 // `dashboard/browser/route.ts` defines the paths.
 
-import { parsePeriod } from "../report/shared/period.ts";
+import { parsePeriod } from "#base/time/period";
 import type { Phrasing, SentenceName } from "./answers/phrasing.ts";
 import { Sentence, type Term } from "./reading/sentence.ts";
 import { readTime } from "./reading/time.ts";

@@ -8,7 +8,7 @@ import type { Replica } from "#mesh/protocol/replica/replica";
 import { membersBySubnet } from "../network/coverage.ts";
 import type { HostView } from "../network/mac-to-ip-map.ts";
 import { nodeRoom } from "../nodes/node-views.ts";
-import { buildingCalled } from "../rooms/place-of-request.ts";
+import { buildingCalled } from "../rooms/shared/places.ts";
 import type { KnownRoom } from "../rooms/views.ts";
 import type { PersonDocument } from "./schemas.ts";
 

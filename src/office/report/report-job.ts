@@ -32,7 +32,7 @@ import { hasFlags, KNOWN } from "./room-day.ts";
 import type { ReportDocument, ReportLimits } from "./schemas.ts";
 import { type DaySource, OFFICE, type Terms, type TermVersion } from "./setting-history.ts";
 import { mergeLimits } from "./shared/limits.ts";
-import { parsePeriod } from "./shared/period.ts";
+import { parseReportPeriod } from "./shared/period.ts";
 import { type DaySlice, shareOf, sliceDay, Tally } from "./tally.ts";
 
 export interface ReportQuery extends PlaceQuery {
@@ -89,11 +89,11 @@ export class ReportJob {
     { period: text = "last-week", span, ...place }: ReportQuery,
   ) {
     const nowMs = Math.floor(officeWallMs(context));
-    const requested = parsePeriod(text, officeWeek(context.replica).zone, nowMs);
+    const requested = parseReportPeriod(text, officeWeek(context.replica).zone, nowMs);
     // A finished period uses the time zone that the office had at its end.
     const endMs = span?.[1] ?? requested?.toMs ?? Infinity;
     const { zone } = terms.select("none", endMs).before("week", OFFICE, endMs);
-    const period = requested && parsePeriod(requested.name, zone, nowMs);
+    const period = requested && parseReportPeriod(requested.name, zone, nowMs);
     if (!period) throw new Refused(400, refusal("report-period-invalid"));
     if (period.fromMs > nowMs) throw new Refused(400, refusal("report-in-future"));
 

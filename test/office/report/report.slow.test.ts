@@ -11,7 +11,6 @@ import { reportFeature } from "#office/report/feature";
 import { reportOperations } from "#office/report/operations";
 import type { ReportDocument } from "#office/report/schemas";
 import { findingSentences, temperatureLines } from "#office/report/shared/findings";
-import { parsePeriod } from "#office/report/shared/period";
 import { sliceDay } from "#office/report/tally";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { reportOf } from "./ask-report.ts";
@@ -42,25 +41,6 @@ async function labOffice(t: TestContext) {
 }
 
 const csvOperation = reportOperations.find(({ path }) => path === "/v1/report");
-
-test("periods are ISO 8601 weeks or months, and start at local midnight", () => {
-  const nowMs = Date.parse("2027-01-03T23:30Z");
-  const of = (text: string, zone = "UTC") => parsePeriod(text, zone, nowMs);
-  assert.deepEqual(
-    [of("this-week")?.name, of("this-week", "Europe/Berlin")?.name, of("last-month")?.name],
-    ["2026-W53", "2027-W01", "2026-12"],
-  );
-  assert.deepEqual(of("2026-W13", "Europe/Berlin"), {
-    name: "2026-W13",
-    previous: "2026-W12",
-    next: "2026-W14",
-    fromMs: Date.parse("2026-03-22T23:00Z"),
-    toMs: Date.parse("2026-03-29T22:00Z"),
-  });
-  assert.equal(of("2026-W01")?.fromMs, Date.parse("2025-12-29"));
-  for (const text of ["2025-W53", "2026-W00", "2026-13", "2026-1", "week"])
-    assert.equal(of(text), undefined);
-});
 
 test("working hours and the heat map follow local time, including daylight saving changes", () => {
   const hours = Array(7).fill({ fromMinute: 60, toMinute: 4 * 60 + 30 });

@@ -1,7 +1,7 @@
 // Identifies floors in URLs and floor plans. Two buildings can have floors with the same name, so a
 // floor's key includes its building.
 
-interface Placed {
+export interface Placed {
   readonly floor?: string | null | undefined;
   readonly building?: string | null | undefined;
 }
