@@ -97,6 +97,7 @@ export type AuditedAction =
   | "device-replaced"
   | "scan"
   | "calendar-check"
+  | "request-declined"
   | "test-notification";
 
 /** The values for the placeholders in an action's text. They must be short, and never secret. */

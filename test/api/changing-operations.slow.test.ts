@@ -13,6 +13,7 @@ import type { Operation } from "#feature/operation";
 import { integrationsFeature } from "#integrations/feature";
 import { listStoredEvents } from "#office/access/audit/tables";
 import { calendarsFeature } from "#office/calendars/feature";
+import { peopleFeature } from "#office/people/feature";
 import { agreed, NEW_PASSWORD, outcomeOf, PASSWORD } from "../office/access/small-office.ts";
 import { listReleaseAlerts } from "../office/life-cycle/release-office.ts";
 import { readSentences } from "../support/audit-log.ts";
@@ -24,6 +25,7 @@ const ROUTINE: Readonly<Record<string, string>> = {
   "POST /v1/readings": "Sensors send readings all day.",
   "POST /v1/network/sightings": "Routers report their hosts all day.",
   "POST /v1/me/request": "It only concerns the caller's own phone, which is personal data.",
+  "DELETE /v1/me/request": "It only concerns the caller's own phone, which is personal data.",
   "DELETE /v1/me": "It only concerns the caller's own phone, which is personal data.",
   "POST /v1/imports/preview": "It stores nothing.",
   "POST /v1/import-uploads": "An import only takes effect when it is finished.",
@@ -116,10 +118,11 @@ test("every change is audited or routine, and no limited token reaches elsewhere
   const session = await assertAudited("POST /v1/sessions", "POST /v1/sessions", NORA);
   sender = { ...sender, bearer: session.token };
 
-  // These two depend on the host that sends them, and a token doesn't stand for any host.
+  // These depend on the host that sends them, and a token doesn't stand for any host.
   await assertOutOfReach("DELETE /v1/me", undefined, [404]);
   await assertOutOfReach("POST /v1/me/request", { person: "Ana" }, [403, 404]);
-  called.add("DELETE /v1/me").add("POST /v1/me/request");
+  await assertOutOfReach("DELETE /v1/me/request", undefined, [403, 404]);
+  called.add("DELETE /v1/me").add("POST /v1/me/request").add("DELETE /v1/me/request");
 
   await step("DELETE /v1/sessions/{id}", [first.id]);
   const bea = await step("POST /v1/administrators", [], { name: "Bea", password: PASSWORD });
@@ -161,6 +164,8 @@ test("every change is audited or routine, and no limited token reaches elsewhere
   await step("PUT /v1/people/{person}/hosts/{mac}", ["Ana", MAC]);
   await step("DELETE /v1/people/{person}/hosts/{mac}", ["Ana", MAC]);
   await step("PUT /v1/people/{person}/hosts/{mac}", ["Ana", MAC]);
+  lab.use(peopleFeature).requests.add("3c:22:fb:01:02:04", "Ana");
+  await step("DELETE /v1/network/{mac}/request", ["3c:22:fb:01:02:04"]);
   await step("PATCH /v1/people/{person}", ["Ana"], { name: "Anabela" });
   await step("DELETE /v1/people/{person}", ["Anabela"]);
   await step("PUT /v1/network/{mac}", [MAC], { name: "Printer" });

@@ -136,6 +136,8 @@ const ROWS: Readonly<Record<string, keyof typeof RESULTS>> = {
   "GET /v1/me": "read",
   "DELETE /v1/me": "ownSite",
   "POST /v1/me/request": "use",
+  "DELETE /v1/me/request": "use",
+  "DELETE /v1/network/{mac}/request": "adminWrite",
   "GET /v1/network": "read",
   "PUT /v1/network/{mac}": "adminWrite",
   "PATCH /v1/network/{mac}": "adminWrite",

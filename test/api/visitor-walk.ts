@@ -206,6 +206,7 @@ export const REQUESTS: Readonly<Record<string, readonly Variant[]>> = {
   "POST /v1/setup": withBodies({ code: "0", name: "Eve", password: "plum tractor seven oboe" }),
   "POST /v1/sessions": withBodies({ name: "Eve", password: "plum tractor seven oboe" }),
   "POST /v1/me/request": withBodies({ person: PHONE.owner }),
+  "DELETE /v1/me/request": PLAIN,
   "DELETE /v1/me": PLAIN,
   "PATCH /v1/people/{person}": withBodies({ name: "Eve" }),
   "PUT /v1/people/{person}/hosts/{mac}": PLAIN,

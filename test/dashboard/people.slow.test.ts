@@ -62,7 +62,6 @@ test("a phone can be registered, keeps its name when its MAC address changes, an
   // Rename the person. The phone's cookie must stay valid afterwards.
   await button(page, "Actions for Ana Sá").click();
   await button(page, "Rename").waitFor();
-  assert.equal(await button(page, "Remove").count(), 0);
   await button(page, "Rename").click();
   await page.getByLabel("Name", { exact: true }).fill("Ana");
   await button(page, "Save").click();
@@ -143,7 +142,7 @@ test("a phone keeps its last eight addresses, and they are removed together", {
   assert.deepEqual(registered(), [[macOf(1), "Rui"]]);
 });
 
-test("an administrator can approve a phone that lacks the code, and can remove a person", {
+test("an administrator can decline or approve a phone that lacks the code, and can remove a person", {
   skip,
 }, async (context) => {
   const { port, registered, browseAs, openAsAdministrator } = await servePeople(context, ["Ana"]);
@@ -169,6 +168,20 @@ test("an administrator can approve a phone that lacks the code, and can remove a
   assert.deepEqual(await accessibilityIssues(page), []);
   await screenshot(page, "request");
 
+  await button(page, "Decline").click();
+  await page.locator(".name-requests").waitFor({ state: "detached" });
+  await phone.getByText("was declined or has expired.").waitFor();
+
+  await button(phone, "Ask an administrator").click();
+  await page.locator(".name-requests").waitFor();
+  await screenshot(phone, "own-request");
+  await button(phone, "Withdraw my request").click();
+  await page.locator(".name-requests").waitFor({ state: "detached" });
+  await button(phone, "Ask an administrator").waitFor();
+  assert.equal(await phone.getByText("was declined").count(), 0);
+  assert.equal(registered().length, 1);
+
+  await button(phone, "Ask an administrator").click();
   await button(page, "Assign to Ana").click();
   await page.locator(".name-requests").waitFor({ state: "detached" });
   await phone.getByText("registered to Ana").waitFor();
@@ -199,6 +212,43 @@ test("people can remove their own phone, even if visitors may not change anythin
   await page.reload();
   await page.locator(".closed-office").getByRole("button", { name: "Remove my phone" }).click();
   await page.getByText("This phone is no longer registered.").waitFor();
+  assert.deepEqual(registered(), []);
+  assert.deepEqual(problems, []);
+});
+
+test("people with several devices can remove themselves in one step", {
+  skip,
+}, async (context) => {
+  const names = ["Ana", "Ana", "Rui", "Rui", "Eva", "Eva"];
+  const { pi, port, registered, browseAs } = await servePeople(context);
+  await pi.change(names.map((name, at) => phoneChange(macOf(at + 1), name)));
+  const listNames = () => [...new Set(registered().map(([, name]) => name))].sort();
+  browseAs(macOf(1));
+  const { page, problems } = await openPage(browser, context, port, { viewport: PHONE });
+  await openView(page, "People");
+  await page.getByRole("link", { name: "My phone", exact: true }).click();
+  await page.getByText("You have registered another phone or laptop.").waitFor();
+  await screenshot(page, "remove-me");
+  await button(page, "Remove me completely").click();
+  await tableRow(page, "Ana").waitFor({ state: "detached" });
+  assert.deepEqual(listNames(), ["Eva", "Rui"]);
+
+  browseAs(macOf(3));
+  await page.reload();
+  page.once("dialog", (dialog) => void dialog.accept());
+  await chooseInRow(tableRow(page, "Rui"), "Remove");
+  await page.getByText("Rui was removed.").waitFor();
+  assert.deepEqual(listNames(), ["Eva"]);
+
+  await pi.setOffice({ access: { visitors: "none" } });
+  browseAs(macOf(5));
+  await page.reload();
+  await page
+    .locator(".closed-office")
+    .getByRole("button", { name: "Remove me completely" })
+    .click();
+  await page.getByText("This phone is no longer registered.").waitFor();
+  await screenshot(page, "remove-me-closed");
   assert.deepEqual(registered(), []);
   assert.deepEqual(problems, []);
 });

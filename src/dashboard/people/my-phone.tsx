@@ -14,11 +14,13 @@ import { helpHref } from "../parts/help-pages.ts";
 import { Icon } from "../parts/icon.tsx";
 import { useTexts } from "../texts/locale.ts";
 import { ownDevice } from "./own-device.ts";
+import { OwnRequest } from "./own-request.tsx";
 import {
   CONFLICT,
   findOwnDevice,
   knownName,
   newCode,
+  personPath,
   phonePath,
   registerAgain,
   removeDevice,
@@ -146,7 +148,7 @@ function NewDevice({ device, office, isWanted, report }: Props & DeviceProps) {
   const askAdministrator = async () => {
     const sent = send("POST", "/v1/me/request", { person: name });
     await report(sent, "");
-    if ((await sent).ok) setAskedFor(name);
+    if (isHidden && (await sent).ok) setAskedFor(name);
   };
 
   return (
@@ -210,25 +212,30 @@ function NewDevice({ device, office, isWanted, report }: Props & DeviceProps) {
           </SecondaryButton>
         )}
       </form>
-      <p class="message state" role="status">
-        {requestedName !== undefined && t("waiting", { name: requestedName })}
-      </p>
+      <OwnRequest name={requestedName} onWithdrawn={() => setAskedFor(undefined)} />
     </>
   );
 }
 
-/** Offers to remove this device, and shows the code for registering another one. */
+/** Offers to remove this device or its owner, and shows the code for registering another device. */
 function RegisteredDevice({ device, person, report }: DeviceProps & { readonly person: string }) {
   const t = useTexts("people");
-  const { mac, code } = device;
+  const { mac, code, other_hosts: otherHosts } = device;
   const remove = () => report(removeDevice(device, person), t("phoneRemoved"));
+  const removeOwner = () => report(send("DELETE", personPath(person)), t("meRemoved"));
   // A device that was registered from the command line has no code until its owner asks for one.
   const ensureCode = () =>
     code === undefined && report(send("PUT", phonePath(person, mac, newCode())), "");
 
   return (
     <>
-      <SecondaryButton onClick={() => void remove()}>{t("removePhone")}</SecondaryButton>
+      {otherHosts && <p class="note">{t("hasOtherHosts", { count: otherHosts })}</p>}
+      <p class="actions">
+        <SecondaryButton onClick={() => void remove()}>{t("removePhone")}</SecondaryButton>
+        {otherHosts && (
+          <SecondaryButton onClick={() => void removeOwner()}>{t("removeMe")}</SecondaryButton>
+        )}
+      </p>
       <details onToggle={ensureCode}>
         <summary>{t("anotherDevice")}</summary>
         {code !== undefined && <p>{t("enterCode", { code })}</p>}

@@ -1,6 +1,6 @@
-// Lets administrators approve requests to register a phone or laptop (a "host") under an existing
-// person's name. People normally prove that the name is theirs with a secret code from a device
-// that is already registered. They make a request if they don't have that code.
+// Lets administrators approve or decline requests to register a phone or laptop (a "host") under an
+// existing person's name. People normally prove that the name is theirs with a secret code from a
+// device that is already registered. They make a request if they don't have that code.
 
 import "./name-requests.css";
 import type { HostDocument } from "#office/network/schemas";
@@ -70,6 +70,11 @@ function NameRequest({ host }: { host: HostDocument }) {
           submit={() => assignHost(mac, person)}
         />
       )}
+      <Form
+        isMinor
+        button={t("decline")}
+        submit={() => send("DELETE", `/v1/network/${mac}/request`)}
+      />
     </li>
   );
 }

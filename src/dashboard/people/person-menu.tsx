@@ -2,7 +2,6 @@
 
 import type { PersonDocument } from "#office/people/schemas";
 import { errorText, send, type WriteResult } from "../connection/requests.ts";
-import { may, useUser } from "../connection/user.ts";
 import { FormDialog, InputField } from "../forms/forms.tsx";
 import { NAME_LENGTH_MAX } from "../forms/name-length.ts";
 import { Menu, MenuItem } from "../parts/menu.tsx";
@@ -21,11 +20,10 @@ interface MenuProps {
   report(outcome: Outcome): void;
 }
 
-/** People can rename themselves from their own devices. Administrators can also remove people. */
+/** People can rename and remove themselves from their own devices, and administrators anyone. */
 export function PersonMenu({ person: { person: name }, rename, report }: MenuProps) {
   const tCommon = useTexts("common");
   const t = useTexts("people");
-  const isAdministrator = may(useUser(), "administer");
 
   const remove = async () => {
     if (!confirm(t("confirmRemoval", { name }))) return;
@@ -36,11 +34,9 @@ export function PersonMenu({ person: { person: name }, rename, report }: MenuPro
   return (
     <Menu label={t("actionsFor", { name })}>
       <MenuItem onClick={rename}>{tCommon("rename")}</MenuItem>
-      {isAdministrator && (
-        <MenuItem class="danger" onClick={() => void remove()}>
-          {t("remove")}
-        </MenuItem>
-      )}
+      <MenuItem class="danger" onClick={() => void remove()}>
+        {t("remove")}
+      </MenuItem>
     </Menu>
   );
 }

@@ -34,21 +34,30 @@ function chooseSpellings(names: readonly string[]): ReadonlyMap<string, string> 
 
 /**
  * Returns the open requests to register a host under an existing person's name, as a map from MAC
- * address to name. If a host has several requests, the latest wins.
+ * address to name. If a host has several rows, the latest wins.
  */
 export function requestedNames(replica: Replica): ReadonlyMap<string, string> {
   const owners = ownersByMac(replica);
-  const rows = requestTable
-    .rows(replica)
-    .sort((left, right) => left.entry.stamp.wallMs - right.entry.stamp.wallMs);
-
   const names = new Map<string, string>();
-  for (const { key: mac, value } of rows) {
+  for (const [mac, { value }] of latestRequests(replica)) {
     // A request identifies its person by one of the hosts that they have already registered.
     const person = owners.get(value.sameOwnerAs);
     if (person !== undefined && !owners.has(mac)) names.set(mac, person);
   }
   return names;
+}
+
+/** Returns each host's latest row in `requestTable`, which may be one that closes its request. */
+export function latestRequests(replica: Replica) {
+  const rows = requestTable
+    .rows(replica)
+    .sort(
+      (left, right) =>
+        (left.value.version ?? 0) - (right.value.version ?? 0) ||
+        left.entry.stamp.wallMs - right.entry.stamp.wallMs ||
+        Number(left.origin > right.origin) - Number(left.origin < right.origin),
+    );
+  return new Map(rows.map((row) => [row.key, row]));
 }
 
 /**

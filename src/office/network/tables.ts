@@ -158,11 +158,15 @@ export const labelTable = lwwMap({
 /**
  * Requests to register a host under a name that is already taken, which an administrator has to
  * approve. A row refers to one of that person's registered hosts, so the name isn't stored twice.
+ *
+ * A request can be declined through any Pi, but only its own Pi can delete it. The declining Pi
+ * therefore writes a row of its own that refers to no host. `version` is a logical clock, with which
+ * a row replaces those that its Pi had seen for the same host.
  */
 export const requestTable = singleWriterTable({
   name: "phone-request",
   key: macKey,
-  record: record({ sameOwnerAs: text(1, MAC_BYTES) }),
+  record: record({ sameOwnerAs: text(1, MAC_BYTES), version: optional(uint(2, VERSION_MAX)) }),
   lists: ["network"],
 });
 

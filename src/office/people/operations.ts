@@ -12,7 +12,7 @@ import { seesPeople } from "#base/problems/audience";
 import { refusal } from "#base/problems/refusals";
 import { visibleJson } from "#base/text/visible-text";
 import { audienceOf, type Caller, type CallingHost } from "#feature/caller";
-import { list, textParameter } from "#feature/fields";
+import { list, optionalField, textParameter } from "#feature/fields";
 import type { Operation } from "#feature/operation";
 import { Encoded, operation, Refused } from "#feature/operation";
 import { PLACE_ANSWERS, placeFilter, placeParameters } from "#feature/place-filter";
@@ -207,13 +207,14 @@ export const peopleOperations: readonly Operation<People>[] = [
       }
 
       const code = phoneTable.get(replica, mac)?.code;
-      if (code === undefined) return { ...host, person: owner };
-
       // A phone has a different MAC address on each Wi-Fi network, and only its cookie links them.
-      const others = findOtherAddresses(replica, mac, caller.cookie);
+      const others = code === undefined ? [] : findOtherAddresses(replica, mac, caller.cookie);
+      const otherHosts = phonesOf(replica, owner).length - others.length - 1;
+      const owned = { ...host, person: owner, ...(otherHosts > 0 && { other_hosts: otherHosts }) };
+      if (code === undefined) return owned;
+
       const document: CallerDocument = {
-        ...host,
-        person: owner,
+        ...owned,
         code,
         ...(others.length > 0 && { other_addresses: others }),
       };
@@ -228,11 +229,17 @@ export const peopleOperations: readonly Operation<People>[] = [
       "Unregister the personal device that sent the request, even if the office is closed to " +
       "visitors",
     needs: "nothing",
+    query: v.strictObject({
+      hosts: optionalField(
+        v.picklist(["all"]),
+        "Also unregisters the owner's other phones and laptops, which erases their name.",
+      ),
+    }),
     answers: {
       204: "The personal device is no longer registered.",
       404: "This Pi can't identify the personal device that sent the request.",
     },
-    run: async ({ caller, context }) => {
+    run: async ({ query, caller, context }) => {
       const host = await caller.host();
       if (host === undefined) {
         throw new Refused(404, refusal("phone-unidentified"));
@@ -240,8 +247,11 @@ export const peopleOperations: readonly Operation<People>[] = [
 
       if (host.owner === undefined) return;
 
-      const others = findOtherAddresses(context.replica, host.mac, caller.cookie);
-      await caller.change([...others, host.mac].map((mac) => phoneChange(mac)));
+      const macs =
+        query.hosts === "all"
+          ? phonesOf(context.replica, host.owner).map(({ key }) => key)
+          : [...findOtherAddresses(context.replica, host.mac, caller.cookie), host.mac];
+      await caller.change(macs.map((mac) => phoneChange(mac)));
     },
   }),
   operation({
@@ -262,6 +272,26 @@ export const peopleOperations: readonly Operation<People>[] = [
       if (isUnknown && !seesPeople(audienceOf(caller))) return;
 
       people.requests.add(mac, body.person);
+    },
+  }),
+  operation({
+    at: "DELETE /v1/me/request",
+    summary: "Withdraw your request to be registered under an existing name",
+    needs: "use",
+    answers: { 204: "The personal device no longer has a request.", ...OWN_HOST_ANSWERS },
+    run: async ({ caller }, people) => {
+      const { mac } = await requireCallingHost(caller, people);
+      people.requests.close(mac);
+    },
+  }),
+  operation({
+    at: "DELETE /v1/network/{mac}/request",
+    summary: "Decline a host's request to be registered under an existing name",
+    needs: "admin",
+    params: v.object({ mac: macParameter }),
+    answers: { 204: "The host no longer has a request." },
+    run: ({ params, caller }, { network, requests }) => {
+      if (requests.close(findMac(params.mac, caller, network))) caller.record("request-declined");
     },
   }),
 ];

@@ -79,6 +79,10 @@ export const callerSchema = v.object({
     "The other private MAC addresses that this personal device has registered, according to its " +
       "cookie. The most recently used address comes first.",
   ),
+  other_hosts: optionalField(
+    v.number(),
+    "How many other phones and laptops are registered to the same person, if there are any.",
+  ),
   former: optionalField(
     v.object({ person: v.string(), mac: v.exactOptional(v.string()), code: phoneCode }),
     "An earlier registration, read from the cookie. It is only included if the personal device " +

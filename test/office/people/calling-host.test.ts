@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { requestedNames } from "#office/network/owners";
+import { requestTable } from "#office/network/tables";
 import { phoneChange } from "#office/people/changes";
 import { cookieFor } from "#office/people/cookie";
 import type { CallerDocument } from "#office/people/schemas";
@@ -94,4 +96,41 @@ test("a granted request isn't open again after its phone is removed", async (con
   await office.memory.run(SECOND_MS);
   await near.call("DELETE /v1/me", undefined, phone);
   assert.equal(await readRequest(), undefined);
+});
+
+test("a request can be declined through any Pi, made again, and withdrawn", async (context) => {
+  const { office, near, far } = await twoSubnets(context);
+  const phone = { ip: IP };
+  const listOpen = () => [near, far].map((pi) => requestedNames(pi.context.replica).get(ANA));
+  const ask = async () => {
+    await near.call("POST /v1/me/request", { person: "Ana" }, phone);
+    await office.memory.run(SECOND_MS);
+    assert.deepEqual(listOpen(), ["Ana", "Ana"]);
+  };
+  const assertGone = async () => {
+    await office.memory.run(2 * SECOND_MS);
+    assert.deepEqual(listOpen(), [undefined, undefined]);
+    for (const pi of [near, far]) assert.deepEqual(requestTable.rows(pi.context.replica), []);
+  };
+  await near.change([phoneChange(macOf(2), "Ana")]);
+
+  for (const pi of [far, near]) {
+    await ask();
+    await pi.call(`DELETE /v1/network/${ANA}/request`);
+    await assertGone();
+  }
+
+  await ask();
+  await near.call("DELETE /v1/me/request", undefined, phone);
+  await assertGone();
+
+  // The Pi that stores the request is off, and doesn't bring the request back when it returns.
+  await ask();
+  await near.stop();
+  await far.call(`DELETE /v1/network/${ANA}/request`);
+  await office.memory.run(2 * MINUTE_MS);
+  assert.equal(requestedNames(far.context.replica).size, 0);
+  await near.start();
+  await office.memory.run(2 * MINUTE_MS);
+  await assertGone();
 });
