@@ -155,18 +155,14 @@ test("each of the first steps disappears once it is done, unless it is open", {
   await first?.send("PATCH", "/v1/settings", { notifications: { hook: null } });
 });
 
-test("saving a change on any Pi asks the user to sign in, and keeps what they typed", {
+test("a visitor signs in on any Pi before they can change a setting", {
   skip,
 }, async () => {
   const page = await open(`${secureUrlOf(second)}#/settings/presence`, PHONE);
-  await page.getByLabel("Away after", { exact: true }).fill("20");
-  await button(page, "Save").click();
-  await page.getByRole("dialog").getByLabel("Name").waitFor();
-  await page.keyboard.press("Escape");
-  await page.getByText("To change this, sign in as an administrator.").waitFor();
-  await page.locator(".save").getByRole("button", { name: "Sign in" }).waitFor();
+  const field = page.getByLabel("Away after", { exact: true });
+  assert.ok(await field.isDisabled());
 
-  await button(page, "Save").click();
+  await page.locator(".how-to").getByRole("button", { name: "Sign in" }).click();
   await sendPassword(page, "Nora", "not her password");
   await page.getByText("The name or password is incorrect").waitFor();
   await page.getByText("Forgot your password?").click();
@@ -179,6 +175,8 @@ test("saving a change on any Pi asks the user to sign in, and keeps what they ty
 
   await sendPassword(page, " nora", PASSWORD);
   await signedIn(page);
+  await field.fill("20");
+  await button(page, "Save").click();
   const settings = () => first?.get<SettingsDocument>("/v1/settings");
   await until("the other Pi has it", async () => /20min/.test(JSON.stringify(await settings())));
   await page.close();

@@ -7,6 +7,7 @@ import type { LiveOffice } from "../connection/office.ts";
 import { ReadStatus } from "../connection/read-status.tsx";
 import { send } from "../connection/requests.ts";
 import { useRead } from "../connection/use-read.ts";
+import { Allowed } from "../forms/allowed.tsx";
 import { Choice, Copyable, type Fields, Form, FormDialog } from "../forms/forms.tsx";
 import { EmptyState, PageTitle, Status } from "../parts/layout.tsx";
 import { MenuItem } from "../parts/menu.tsx";
@@ -33,7 +34,9 @@ export function AddPiPage({ office }: { readonly office: LiveOffice }) {
         parent={{ title: t("tabs.pis"), href: "#/pis" }}
       />
       <div class="panel add-pi">
-        <AddPi office={office} />
+        <Allowed to="administer">
+          <AddPi office={office} />
+        </Allowed>
       </div>
     </section>
   );

@@ -6,7 +6,8 @@ import "./add-device.css";
 import { withQuery } from "../browser/address.ts";
 import { addDeviceHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
-import { Allowed } from "../forms/allowed.tsx";
+import { may, useUser } from "../connection/user.ts";
+import { HowToGetPermission } from "../forms/allowed.tsx";
 import { focusOnOpen } from "../parts/controls.tsx";
 import { Icon, type IconName } from "../parts/icon.tsx";
 import { PageTitle } from "../parts/layout.tsx";
@@ -41,6 +42,16 @@ export function AddDevice({ office, ...answers }: Props) {
     withQuery(addDeviceHref({ ...step, room }), { replaces });
   const replacementNote = replaces !== "" && <p class="note">{t("addingReplacement")}</p>;
   const kind = KIND_NAMES.find((name) => name === answers.kind);
+
+  // Visitors are asked to sign in before they answer any question, or start to pair a device.
+  if (!may(useUser(), "administer")) {
+    return (
+      <div class="add-device">
+        <Title text={tDevices("addDevice")} back={tCommon("tabs.devices")} href="#/devices" />
+        <HowToGetPermission to="administer" />
+      </div>
+    );
+  }
 
   if (kind === undefined) {
     const kinds = KIND_NAMES.map((name) => ({
@@ -145,13 +156,11 @@ function Connect({ office, way, room }: ConnectProps) {
   const wayWithSteps = WAYS_WITH_STEPS.find((candidate) => candidate === way);
   if (wayWithSteps === undefined) {
     return (
-      <Allowed to="administer">
-        <div class="panel">
-          {/* The previous step has described the way. Only the warning about voltage is repeated. */}
-          {way === "relay" && <p class="muted">{t("ways.relay.help")}</p>}
-          <DeviceForm office={office} settings={initialSettings(way)} room={room} />
-        </div>
-      </Allowed>
+      <div class="panel">
+        {/* The previous step has described the way. Only the warning about voltage is repeated. */}
+        {way === "relay" && <p class="muted">{t("ways.relay.help")}</p>}
+        <DeviceForm office={office} settings={initialSettings(way)} room={room} />
+      </div>
     );
   }
 

@@ -139,17 +139,20 @@ function PiActions({ office, pi, removed }: Props & { removed(message: string): 
   const tMesh = useTexts("mesh");
   const [action, setAction] = useState<"rename" | "remove">();
   const close = () => setAction(undefined);
-  const askToRemove = async () => {
-    if (!isSignedIn()) await askToSignIn();
-    if (isSignedIn()) setAction("remove");
+  const isAdministrator = may(useUser(), "administer");
+  // A visitor is asked to sign in before the dialog opens, and not after they have filled it in.
+  const begin = async (wanted: typeof action) => {
+    if (!isAdministrator) await askToSignIn();
+    if (isAdministrator || isSignedIn()) setAction(wanted);
   };
+  const askToRemove = () => begin("remove");
   const isOnline = pi.state === "online";
 
   return (
     <>
       {!isOnline && <SecondaryButton onClick={askToRemove}>{t("removeOrReplace")}</SecondaryButton>}
       <Menu label={tMesh("list.actions", { name: pi.name })}>
-        <MenuItem onClick={() => setAction("rename")}>{t("renamePi")}</MenuItem>
+        <MenuItem onClick={() => begin("rename")}>{t("renamePi")}</MenuItem>
         {isOnline && office.nodes.size > 1 && (
           <MenuItem class="danger" onClick={askToRemove}>
             {t("removeOrReplace")}

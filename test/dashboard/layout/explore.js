@@ -79,6 +79,12 @@ globalThis.explore = {
         .join(" ");
     }),
 
+  /** The names of the fields that someone can fill in, apart from those that need no account. */
+  editableFields: () =>
+    visible("main form :is(input, select, textarea):enabled")
+      .filter((field) => !field.closest(".my-phone"))
+      .map((field) => field.labels?.[0]?.textContent ?? field.ariaLabel),
+
   press(name) {
     const button = buttons().find((one) => nameOf(one) === name);
     button?.click();

@@ -154,6 +154,11 @@ class Tour {
     const look = async (place: string, kind: "page" | "part") => {
       await this.inspect(tab, `${reader} ${place}`, kind);
       if (await unfold(tab)) await this.inspect(tab, `${reader} ${place} unfolded`, kind);
+      if (reader === "visitor") {
+        for (const field of await tab.explore<string[]>("editableFields")) {
+          this.faults.set(`a visitor can fill in "${field}" before signing in`, place);
+        }
+      }
       for (const href of await tab.explore<string[]>("links")) {
         const shape = shapeOfLink(href);
         if (!shapes.has(shape)) paths.add(href.replace(/^#/, "/#"));
