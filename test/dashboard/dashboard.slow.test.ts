@@ -313,7 +313,7 @@ test("an office without readings shows what to do", { skip }, async (context) =>
   const [pi] = await startOffice(context);
   const { port } = await serveDashboard(context, pi);
   const { page } = await openPage(browser, context, port);
-  await page.getByText(/No readings yet. Connect a sensor to a Pi/).waitFor();
+  await page.getByText(/No current readings. Connect a sensor to a Pi/).waitFor();
   await page.getByText("No one with a registered phone is in the office").waitFor();
   await openView(page, "Pis");
   await page.getByText(/the only Pi in the office/).waitFor();

@@ -56,7 +56,7 @@ test("every page that shows a device gives the same status and values, once", {
 
     await open(`#/devices/${id}`);
     assert.equal(await page.locator(".page-summary").textContent(), expected[id]?.[0]);
-    assert.equal(await page.getByText("No readings yet").count(), 0);
+    assert.equal(await page.getByText("No current readings").count(), 0);
   }
 });
 

@@ -413,7 +413,7 @@ test("a value is grey as soon as its card says that its Pi is offline", {
   const list = context.mock.method(served.use(alertsFeature), "list");
   const { page } = await openPage(browser, context, port, { extraHTTPHeaders: AS_ADMINISTRATOR });
   const kitchen = card(page, "Kitchen");
-  await kitchen.locator(".temperature:not(.stale)").waitFor();
+  await kitchen.locator(".main-value:not(.stale)").waitFor();
 
   const pi = served.use(nodesFeature).list()[0] ?? assert.fail();
   const broker = fault("broker-unreachable", { reason: "timeout" });
@@ -422,7 +422,7 @@ test("a value is grey as soon as its card says that its Pi is offline", {
   );
   refresh("nodes");
   await waitForText(kitchen, /kitchen-pi is offline/);
-  assert.equal(await kitchen.locator(".temperature.stale").count(), 1);
+  assert.equal(await kitchen.locator(".main-value.stale").count(), 1);
 
   // The section for discovered devices shows the broker's problem too.
   await openView(page, "Devices");

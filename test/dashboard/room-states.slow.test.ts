@@ -65,6 +65,9 @@ test("a room's page follows History, and offers every imported kind", { skip }, 
   assert.equal(imported.code, 0, imported.stderr);
 
   const { page } = await openPage(browser, context, Number(new URL(`${lab.api}/`).port));
+  await waitForText(card(page, "Attic"), /No current readings.*In the history: CO₂.*Humidity/);
+  await screenshot(page, "imported-card");
+
   await page.goto(`${lab.api}/#/compare?kind=humidity`);
   await page.locator(".compare").getByRole("link", { name: "Attic" }).click();
   await waitForText(page.locator(".chart-head h3"), /Humidity/);

@@ -42,7 +42,7 @@ async function open(context: TestContext, viewport = WALL): Promise<Page> {
 }
 
 /** A page script that lists the texts that are cut off, and reports if the page scrolls. */
-const CUT_OFF = `[...document.querySelectorAll(".wall h2, .wall .temperature, .wall-state, .glance")]
+const CUT_OFF = `[...document.querySelectorAll(".wall h2, .wall .main-value, .wall-state, .glance")]
   .filter((one) => one.scrollWidth > one.clientWidth + 1 ||
     one.getBoundingClientRect().bottom > one.parentElement.getBoundingClientRect().bottom + 1)
   .map((one) => one.textContent)

@@ -1,8 +1,7 @@
 // The links to the main views, shown in the sidebar or in a phone's bottom bar.
 
-import type { Catalogues } from "#base/language/catalogues";
 import type { DiscoveredDeviceDocument } from "#office/devices/schemas";
-import { type PageRoute, PROBLEMS_HREF } from "../browser/route.ts";
+import { type PageRoute, TAB_HREFS, type Tab } from "../browser/route.ts";
 import { useIsPhone } from "../browser/screen-size.ts";
 import { useShared } from "../browser/shared.ts";
 import { useRead } from "../connection/use-read.ts";
@@ -13,20 +12,6 @@ import { Menu } from "../parts/menu.tsx";
 import { ProblemBadge } from "../problems/badge.tsx";
 import { settingsDraft } from "../settings/draft.ts";
 import { useTexts } from "../texts/locale.ts";
-
-type Tab = keyof Catalogues["common"]["tabs"];
-
-const HREFS: Readonly<Record<Tab, string>> = {
-  office: "#/",
-  people: "#/people",
-  compare: "#/compare",
-  report: "#/report",
-  problems: PROBLEMS_HREF,
-  devices: "#/devices",
-  network: "#/network",
-  pis: "#/pis",
-  settings: "#/settings",
-};
 
 /** The views for everyone. Alerts are added separately, because phones show them in the top bar. */
 const EVERYDAY: readonly Tab[] = ["office", "people", "compare", "report"];
@@ -55,7 +40,7 @@ export function Navigation({ route }: { readonly route: PageRoute }) {
   const newDevices = (look: CountLook) => isAdministrator && <NewDeviceCount look={look} />;
   const unsaved = hasDraft && <b class="unsaved" role="img" aria-label={t("notSaved")} />;
   const link = (tab: Tab) => (
-    <a key={tab} href={HREFS[tab]} aria-current={tab === current ? "page" : undefined}>
+    <a key={tab} href={TAB_HREFS[tab]} aria-current={tab === current ? "page" : undefined}>
       <Icon name={tab === "problems" ? "alerts" : tab} />
       <span>{t(`tabs.${tab}`)}</span>
       {tab === "problems" && <ProblemBadge />}

@@ -2,6 +2,7 @@
 // to views.
 
 import { useEffect } from "preact/hooks";
+import type { Catalogues } from "#base/language/catalogues";
 import type { SettingsPage } from "#base/problems/problem-types";
 import { SETTINGS_PAGES } from "#office/settings/shared/settings-pages";
 import { usePath, withQuery } from "./address.ts";
@@ -42,6 +43,21 @@ export type HostFilter = (typeof HOST_FILTERS)[number];
 
 export const PROBLEMS_HREF = "#/problems";
 export const ADD_PI_HREF = "#/add-pi";
+
+export type Tab = keyof Catalogues["common"]["tabs"];
+
+/** The views in the navigation, which the search also offers. */
+export const TAB_HREFS: Readonly<Record<Tab, string>> = {
+  office: "#/",
+  people: "#/people",
+  compare: "#/compare",
+  report: "#/report",
+  problems: PROBLEMS_HREF,
+  devices: "#/devices",
+  network: "#/network",
+  pis: "#/pis",
+  settings: "#/settings",
+};
 
 /**
  * Parses a path such as `#/room/lab`, `#/settings/hours/week` or `#/devices/new/plug/wifi/lab`. An

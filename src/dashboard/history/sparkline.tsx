@@ -3,11 +3,14 @@
 //
 // Each point is `[Unix seconds, mean, lowest, highest]`. A point whose mean is null marks a gap.
 
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useRef } from "preact/hooks";
 import { isOfType } from "#base/problems/fault";
+import { isBooleanKind, propertiesOf } from "#base/readings/kind";
 import { nodeNowMs } from "../browser/node-clock.ts";
+import { useIsVisible } from "../browser/use-is-visible.ts";
 import { useRead } from "../connection/use-read.ts";
 import { useProblems } from "../problems/reader-problems.ts";
+import type { ReadingKind } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
 import {
   historyHref,
@@ -32,22 +35,26 @@ const WIDTH = 240;
 const HEIGHT = 44;
 const MARGIN = 4;
 /** The height covers at least this many degrees, so that small changes look small. */
-const RANGE_MIN = 2;
+const DEGREES_MIN = 2;
+/** The same for other kinds, as a multiple of the smallest change that their sensors report. */
+const DEADBANDS_MIN = 10;
 
 interface Props {
   readonly room: string;
-  readonly kind: "temperature" | "co2";
-  /** The live value, at which the line ends. */
+  readonly kind: ReadingKind;
+  /** The source of a custom measurement, which is never combined into a value of the room. */
+  readonly sensor?: { readonly device: string; readonly channel: string } | undefined;
+  /** The live value, at which the line ends. Yes is 1, and no is 0. */
   readonly current: number | undefined;
   readonly target?: number | undefined;
 }
 
-type Subject = Pick<Props, "room" | "kind">;
+type Subject = Pick<Props, "room" | "kind" | "sensor">;
 
 /** Draws the last 24 hours of a room's readings, or less if its history is shorter. */
-export function Sparkline({ room, kind, current, target }: Props) {
+export function Sparkline({ room, kind, sensor, current, target }: Props) {
   const container = useRef<HTMLDivElement>(null);
-  const loaded = useRecentSeries({ room, kind }, container);
+  const loaded = useRecentSeries({ room, kind, sensor }, container);
   // An incomplete series is left out. On a Pi that is cut off, a banner already says so, and the
   // rooms that still report keep their lines. In an office of two Pis, that can last for days.
   const isIsolated = useProblems().all.some((problem) => isOfType(problem, "pi-isolated"));
@@ -57,9 +64,11 @@ export function Sparkline({ room, kind, current, target }: Props) {
 
   const nowS = nodeNowMs() / 1_000;
   const past = (series?.points ?? []).filter(([atS]) => atS > nowS - DAY_S && atS < nowS);
-  const points = current === undefined ? past : withCurrent(past, series, nowS, current);
+  // A contact reports whether it is closed, but its series says how long it was open.
+  const end = kind === "contact" && current !== undefined ? 1 - current : current;
+  const points = end === undefined ? past : withCurrent(past, series, nowS, end);
   const values = points.flatMap(([, mean]) => mean ?? []);
-  const text = (value: number) => format.quantity(kind, value);
+  const text = (value: number) => format.point(kind, format.toUserUnit(kind, value));
 
   return (
     <div class="sparkline" ref={container}>
@@ -73,7 +82,7 @@ export function Sparkline({ room, kind, current, target }: Props) {
             highest: text(Math.max(...values)),
           })}
         >
-          <Lines points={points} nowS={nowS} target={target} />
+          <Lines kind={kind} points={points} nowS={nowS} target={target} />
         </svg>
       )}
     </div>
@@ -86,19 +95,14 @@ export function Sparkline({ room, kind, current, target }: Props) {
  * is complete without its sparkline.
  */
 function useRecentSeries(
-  { room, kind }: Subject,
+  { room, kind, sensor }: Subject,
   container: { readonly current: HTMLElement | null },
 ) {
-  const [isVisible, setVisible] = useState(false);
-  useEffect(() => {
-    const observer = new IntersectionObserver((entries) =>
-      setVisible(entries.at(-1)?.isIntersecting === true),
-    );
-    if (container.current !== null) observer.observe(container.current);
-    return () => observer.disconnect();
-  }, []);
-
-  const query = { of: "room", key: room, kind, spanS: DAY_S, stepS: STEP_S } as const;
+  const isVisible = useIsVisible(container);
+  const source = sensor
+    ? ({ of: "device", key: sensor.device, channel: sensor.channel } as const)
+    : ({ of: "room", key: room } as const);
+  const query = { ...source, kind, spanS: DAY_S, stepS: STEP_S };
   const read = useRead<RoomSeries>(historyHref(query), {
     everyMs: ({ stepS }) => stepS * 1_000,
     isPaused: !isVisible,
@@ -127,18 +131,15 @@ function withCurrent(
 }
 
 interface LinesProps {
+  readonly kind: ReadingKind;
   readonly points: readonly SeriesPoint[];
   readonly nowS: number;
   readonly target: number | undefined;
 }
 
-function Lines({ points, nowS, target }: LinesProps) {
+function Lines({ kind, points, nowS, target }: LinesProps) {
   const values = points.flatMap(([, ...parts]) => parts.filter((value) => value !== null));
-  const valuesToFit = target === undefined ? values : [...values, target];
-  const low = Math.min(...valuesToFit);
-  const high = Math.max(...valuesToFit);
-  const middle = (low + high) / 2;
-  const range = Math.max(RANGE_MIN, high - low);
+  const { middle, range } = scaleFor(kind, target === undefined ? values : [...values, target]);
 
   const startS = Math.min(...points.map(([atS]) => atS));
   const x = (atS: number) => (((atS - startS) / (nowS - startS)) * (WIDTH - MARGIN)).toFixed(1);
@@ -165,6 +166,18 @@ function Lines({ points, nowS, target }: LinesProps) {
       {end !== null && <path class="end" d={`M${x(endS)} ${y(end)}h0`} />}
     </>
   );
+}
+
+/** Returns the value in the middle of the chart's height, and the range that the height covers. */
+function scaleFor(kind: ReadingKind, values: readonly number[]) {
+  if (isBooleanKind(kind)) return { middle: 0.5, range: 1 };
+
+  const { deadband } = propertiesOf(kind);
+  const smallestChange = typeof deadband === "number" ? deadband : deadband.min_value;
+  const rangeMin = kind === "temperature" ? DEGREES_MIN : DEADBANDS_MIN * smallestChange;
+  const low = Math.min(...values);
+  const high = Math.max(...values);
+  return { middle: (low + high) / 2, range: Math.max(rangeMin, high - low) };
 }
 
 function splitAtGaps(points: readonly SeriesPoint[]): readonly (readonly SeriesPoint[])[] {

@@ -4,7 +4,8 @@
 import { trueFirst } from "../browser/sorting.ts";
 import "./pis.css";
 import type { NodeDocument } from "#office/nodes/schemas";
-import { ADD_PI_HREF, piHref } from "../browser/route.ts";
+import { useQuery } from "../browser/address.ts";
+import { ADD_PI_HREF, piHref, useScrollTo } from "../browser/route.ts";
 import { currentAge, useTimedText } from "../browser/timers.ts";
 import type { LiveOffice, Received } from "../connection/office.ts";
 import { useUser } from "../connection/user.ts";
@@ -39,6 +40,8 @@ export function PiList({ office }: { office: LiveOffice }) {
   const t = useTexts("mesh");
   const problems = useProblems();
   const updates = useUpdates();
+  // The search links to the panels at the end of the page.
+  useScrollTo(`${useQuery().get("part")}-title`);
 
   const isOffline = ({ state }: Pi) => state !== "online";
   // An offline Pi only raises an alert after a while, but its row should stand out immediately.

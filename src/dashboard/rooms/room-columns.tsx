@@ -17,9 +17,9 @@ import {
   Measurements,
   RoomState,
   RoomTrouble,
-  shownReadings,
 } from "./room-card.tsx";
 import type { RoomRow } from "./room-rows.ts";
+import { type KindReading, shownReadings, shownValues, useReadingTitle } from "./shown-readings.ts";
 import { useShownRoom } from "./shown-rooms.ts";
 
 const STATE_ORDER = ["free", "empty", "booked", "in-use"];
@@ -100,6 +100,7 @@ type CellProps = Pick<RoomRow, "room" | "problems">;
 const NameCell = memo(function Name(props: CellProps & { thermostatState: string | undefined }) {
   const { room, problems, thermostatState } = props;
   const { t } = useLocale();
+  const main = room.readings.temperature ? undefined : shownValues(room, problems).main;
   // A thermostat that has stopped for the window says so in its own column.
   const namesWindow = room.window_open && thermostatState !== "window";
   return (
@@ -107,10 +108,33 @@ const NameCell = memo(function Name(props: CellProps & { thermostatState: string
       <a href={roomHref(room.room)}>{roomName(room.room)}</a>{" "}
       {namesWindow && <span class="tag">{t("thermostatBadges.window")}</span>}{" "}
       <RoomTrouble room={room} problems={problems} />
-      <Measurements room={room} />
+      {main !== undefined && !hasOwnPlace(main) && <UnlistedValue {...main} />}
+      <Measurements measurements={room.measurements ?? []} />
     </div>
   );
 });
+
+/** Whether a value is already in a column, in the room's state or among its measurements. */
+function hasOwnPlace({ kind, label }: KindReading): boolean {
+  return label !== undefined || ["temperature", "co2", "motion", "count"].includes(kind);
+}
+
+/** Shows a room's main value beside its name, because the list has no column for its kind. */
+function UnlistedValue(main: KindReading) {
+  const { t, format } = useLocale();
+  const { kind, reading } = main;
+  return (
+    <ul class="own-values">
+      <li class={reading.stale ? "stale" : undefined}>
+        <span>{useReadingTitle(main)}</span>{" "}
+        <b>
+          {format.value(kind, reading.value)} {format.unit(reading.unit)}{" "}
+          {reading.stale && `(${t("stale")})`}
+        </b>
+      </li>
+    </ul>
+  );
+}
 
 const StateCell = memo(RoomState);
 

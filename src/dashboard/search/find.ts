@@ -1,5 +1,5 @@
-// Finds and ranks the rooms, people, Pis, devices, hosts and settings that match the text in the
-// search field. The search runs entirely in the browser.
+// Finds and ranks the rooms, people, Pis, devices, hosts, pages and settings that match the text in
+// the search field. The search runs entirely in the browser.
 
 import type { TFunction } from "i18next";
 import { isCustomKind, measurementOf } from "#base/readings/custom-kind";
@@ -17,11 +17,12 @@ import { presenceOfPerson } from "../people/whos-in.tsx";
 import { type ProblemList, type ReaderProblems, titlesOf } from "../problems/reader-problems.ts";
 import { roomText } from "../texts/format.ts";
 import type { Locale } from "../texts/locale.ts";
+import { listPages } from "./pages.ts";
 import { listSettingsSections } from "./settings.ts";
 
-/** A room, person, Pi, device, measurement, host or section of Settings that the search can find. */
+/** Something in the office, or a place on the dashboard, that the search can find. */
 export interface Findable {
-  readonly type: "room" | "person" | "pi" | "device" | "measurement" | "host" | "setting";
+  readonly type: "room" | "person" | "pi" | "device" | "measurement" | "host" | "page" | "setting";
   readonly name: string;
   /** The item's location and status, which are shown next to its name. */
   readonly note: string;
@@ -105,6 +106,7 @@ export function listFindables(
         }),
       ),
     ),
+    ...listPages(locale),
     ...listSettingsSections(locale),
   ];
 }
@@ -171,6 +173,7 @@ function search<T extends Searchable>(text: string, items: readonly T[]): readon
 
 /**
  * Rates how well an item matches the typed words:
+ * - 4: its name is the text.
  * - 3: its name begins with the text.
  * - 2: every typed word begins a word of its name.
  * - 1: the same is true if its note and key are included, or its name contains the text.
@@ -178,6 +181,7 @@ function search<T extends Searchable>(text: string, items: readonly T[]): readon
  */
 function rankMatch(wanted: readonly string[], { name, note, key = "" }: Searchable): number {
   const nameWords = wordsOf(name);
+  if (nameWords.join(" ") === wanted.join(" ")) return RANK_OF_NAME + 2;
   if (nameWords.join(" ").startsWith(wanted.join(" "))) return RANK_OF_NAME + 1;
 
   const begins = (words: readonly string[]) =>

@@ -68,7 +68,7 @@ function close(): void {
 }
 
 function open({ href }: Findable): void {
-  location.hash = href;
+  location.assign(href);
   close();
 }
 

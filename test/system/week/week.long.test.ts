@@ -258,7 +258,7 @@ test("the dashboard, alerts and report stay accurate through an eventful week", 
     await time.pass(2);
     await meeting.powerOff();
     // The meeting room keeps its devices, but gets none of the stolen Pi's readings.
-    await nora.reads(hall, "", "3 of 3 Pis online", "Target 21.0°", "Meeting No readings yet");
+    await nora.reads(hall, "", "3 of 3 Pis online", "Target 21.0°", "Meeting No current readings");
     nora.isTold();
   });
 
