@@ -41,6 +41,23 @@ async function meshAfterAnnouncement(context: TestContext, count: number) {
 const halve = (office: MemoryOffice) =>
   office.partition(office.pis.slice(0, 2), office.pis.slice(2));
 
+test("Pis that are slow to hear about each other's new destination announce once", async (context) => {
+  const mesh = await meshWithRule(context, 4);
+  const { office } = mesh;
+  await office.pis[0]?.setOffice({ notifications: null });
+  measure(mesh, HOT);
+  await office.run(20_000);
+
+  // Both halves have the destination before the other half's records arrive, as on a busy network.
+  const heal = halve(office);
+  const notifications = { team: { to: "mattermost", events: ["info"] } };
+  for (const pi of [office.pis[0], office.pis[2]]) await pi?.setOffice({ notifications });
+  await office.run(10_000);
+  heal();
+  await office.run(MINUTE_MS);
+  assert.equal(mesh.sent.length, 1);
+});
+
 test("a new node first receives the state of the mesh, then announces", async (context) => {
   const mesh = await meshWithRule(context, 3);
   measure(mesh, HOT);

@@ -55,6 +55,12 @@ const FRESH_MS = LASTING_MS - 30 * SECOND_MS;
  * message.
  */
 const NEW_DESTINATION_MS = 3 * SECOND_MS;
+/**
+ * How long the other Pis wait for the Pi that starts a new destination's log. While an office is
+ * starting, a Pi can take over 10 s to hear that the others have the destination too. If it started
+ * its own log meanwhile, both Pis would send. Critical alerts don't wait, and may arrive twice.
+ */
+const NEW_LOG_MS = 30 * SECOND_MS;
 /** A destination that hangs delays new settings, and so all other messages, by at most this long. */
 const DRAIN_MS_MAX = 2 * SECOND_MS;
 /**
@@ -271,15 +277,21 @@ export class Dispatcher implements Service {
     if (ownEntry && !selectCurrent(entries).includes(ownEntry)) records.deleteLog(job.key);
 
     // One Pi starts a new log at once, even if it takes a while until any Pi can send.
+    const isFirst = entries.length === 0 && chooseSender([], records.online()) === records.self;
+    if (entries.length === 0 && !isFirst && this.awaitsNewLog(job)) return;
+
     const isSender = chooseSender(entries, this.listCandidates(job)) === records.self;
-    if (entries.length === 0 && (isSender || chooseSender([], records.online()) === records.self))
-      this.startLog(job);
+    if (isFirst || (entries.length === 0 && isSender)) this.startLog(job);
 
     const decision = isSender ? this.decide(job) : undefined;
     if (decision?.message !== undefined) return this.sendIfDue(job, decision, decision.message);
 
     job.pending = undefined;
     if (decision !== undefined) this.record(job, decision);
+  }
+
+  private awaitsNewLog({ type }: Job): boolean {
+    return type !== "critical" && this.context.clock.monotonicMs() - this.startedMs < NEW_LOG_MS;
   }
 
   private listCandidates({ destination: { system }, type }: Job) {
