@@ -1,5 +1,6 @@
 // Loads the optional native packages that access hardware, such as `i2c-bus` and `onoff`.
 
+import { isNotBuilt } from "#base/native-failure";
 import { diagnose } from "#base/problems/diagnoses";
 import { DiagnosisError } from "#base/problems/diagnosis";
 
@@ -11,11 +12,9 @@ export async function nativeModule<T>(name: string, load: () => Promise<T>): Pro
   try {
     return await load();
   } catch (error) {
-    const { code, message } = error as { readonly code?: string; readonly message?: string };
+    const { code } = error as { readonly code?: string };
     const isMissing = code === "ERR_MODULE_NOT_FOUND" || code === "MODULE_NOT_FOUND";
-    const isNotBuilt =
-      code === "ERR_DLOPEN_FAILED" || /bindings|NODE_MODULE_VERSION/.test(message ?? "");
-    if (!isMissing && !isNotBuilt) throw error;
+    if (!isMissing && !isNotBuilt(error)) throw error;
 
     throw new DiagnosisError(diagnose("module-not-compiled", { name }));
   }

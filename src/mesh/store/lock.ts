@@ -2,6 +2,7 @@
 // identity.
 
 import SQLite from "better-sqlite3";
+import { isNotBuilt, REBUILD_SQLITE } from "#base/native-failure";
 import { err, ok, type Result } from "#base/result";
 import { codeOf } from "./failure.ts";
 
@@ -36,6 +37,8 @@ export function acquireLock(path: string): Result<Lock, LockFailure> {
     db.exec("PRAGMA journal_mode = MEMORY; PRAGMA locking_mode = EXCLUSIVE; BEGIN EXCLUSIVE");
   } catch (error) {
     db?.close();
+    // This is the first use of SQLite, which only loads its binary now.
+    if (isNotBuilt(error)) return err({ message: REBUILD_SQLITE, isHeld: false });
     if (!codeOf(error).startsWith("SQLITE_BUSY")) {
       const why = (error as Error).message;
       const fix = "Check who owns the folder, and make sure that the disk is not full.";
