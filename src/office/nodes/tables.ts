@@ -124,13 +124,15 @@ export const removedPiTable = lwwMap({
   schema: v.object({
     /** The name is kept here, because the Pi's own entries are deleted. */
     name: v.optional(v.pipe(v.string(), v.maxLength(64))),
+    /** For the audit log, the name that its successor had before taking over this name. */
+    successor: v.optional(v.pipe(v.string(), v.maxLength(64))),
     /** The end of the ID of each Pi that the removed Pi had admitted up to that point. */
     staying: v.pipe(
       v.array(v.pipe(v.string(), v.length(ID_SUFFIX_LENGTH))),
       v.maxLength(STAYING_MAX),
     ),
   }),
-  log: ["name"],
+  log: ["name", "successor"],
   usesReserve: true,
   logCategory: "access",
   example: {

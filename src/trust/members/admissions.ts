@@ -69,7 +69,7 @@ export class Admissions {
     const [name = ""] = permit.names;
     log.write("info", "admitted a Pi to the office", { name });
     if (!isRepeated) {
-      recordAction(context, { author: code.author ?? ROOT }, "pi-joined", { name });
+      recordAction(context, { author: code.author ?? ROOT }, "pi-joined", { name, id: node });
     }
     return ok(credential);
   }

@@ -165,6 +165,32 @@ test("changes are described with their old values, even if made through differen
   ]);
 });
 
+test("a Pi that several Pis admit at once is added once, unlike two Pis with one name", () => {
+  const joins = ["a", "a", "b", "a"].map((id) => ({
+    ...ANA,
+    key: "action/pi-joined",
+    value: { name: "raspberrypi", id },
+    deleted: false,
+  }));
+  const added = "Ana added the Pi raspberrypi with a join code.";
+  assert.deepEqual(changeSentences(joins, READER), [added, "", added, ""]);
+});
+
+test("replacing a Pi is one sentence, with the names that both Pis had", async (context) => {
+  const { lab, hall, nora } = await twoPis(context);
+  hall.kill();
+  await lab.office.run(60_000);
+  const sentences = async () =>
+    changeSentences(await lab.call<AuditEventDocument[]>("GET /v1/audit-log"), READER);
+  const before = await sentences();
+  await lab.call("DELETE /v1/nodes/hall-pi?successor=lab-pi", undefined, nora);
+
+  assert.deepEqual(
+    (await sentences()).filter((text) => text !== "" && !before.includes(text)),
+    ["Nora replaced the Pi “hall-pi” with “lab-pi”, which took over its name and devices."],
+  );
+});
+
 test("a replacement names the old device and its successor", async (context) => {
   const { lab, nora } = await twoPis(context);
   await lab.call("PUT /v1/devices/old", { platform: "push", name: "Old probe" }, nora);

@@ -110,6 +110,8 @@ export const AUDIT_EVENTS: Readonly<Record<string, AuditEventText>> = {
     }),
   "removed-pi"({ id, newFields }, words) {
     const name = textOf(newFields.name) ?? words.reader.pi(id);
+    const successor = textOf(newFields.successor);
+    if (name && successor) return words.say("pi-replaced", { from: name, to: successor });
     return words.say(name ? "pi-removed" : "pi-removed-unnamed", { name });
   },
   update: ({ deleted, newFields }, words) =>

@@ -1,9 +1,13 @@
 // Turns audit events into sentences such as "Ana set Lab from 21 to 23 °C." The dashboard and the
 // command line both use this, in the reader's language and units.
 
+import { SECOND_MS } from "#base/time/time";
 import { AUDIT_EVENTS, type LoggedChange } from "./audit-events.ts";
 import type { AUTHOR_KINDS } from "./authors.ts";
 import { type ChangeReader, Wording } from "./wording.ts";
+
+/** The changes of one request are stored within this time. */
+const REQUEST_MS = 2 * SECOND_MS;
 
 export interface AuthoredChange extends LoggedChange {
   /** The kind of author, such as "administrator" or "visitor". `who` is the author's name. */
@@ -11,6 +15,7 @@ export interface AuthoredChange extends LoggedChange {
   readonly who: string | null;
   /** The Pi through which the change was made. */
   readonly node_name?: string;
+  readonly time?: string;
 }
 
 /**
@@ -35,7 +40,32 @@ export function changeSentences(
   };
 
   const words = new Wording(withFormerNames, (id) => formerName(`administrator/${id}`));
-  return changes.map((change) => buildSentence(change, words));
+  const replacements = changes.filter(
+    ({ key, value }) => key.startsWith("removed-pi/") && Object(value).successor !== undefined,
+  );
+  const isAccompanying = (change: AuthoredChange) =>
+    isRepeatedJoin(change, changes) || replacements.some((one) => isStepOf(one, change));
+  return changes.map((change) => (isAccompanying(change) ? "" : buildSentence(change, words)));
+}
+
+/** A new Pi asks several Pis at the same time, and each of them records that it has admitted it. */
+function isRepeatedJoin(change: AuthoredChange, changes: readonly AuthoredChange[]): boolean {
+  const joinedId = ({ key, value }: AuthoredChange) =>
+    key === "action/pi-joined" ? Object(value).id : undefined;
+  const id = joinedId(change);
+  return id !== undefined && changes.find((other) => joinedId(other) === id) !== change;
+}
+
+/** Whether a change hands the name or the devices of a replaced Pi over to its successor. */
+function isStepOf(replacement: AuthoredChange, { key, value, time = "" }: AuthoredChange): boolean {
+  const isSameRequest =
+    Math.abs(Date.parse(time) - Date.parse(replacement.time ?? "")) < REQUEST_MS;
+  if (!isSameRequest) return false;
+
+  const [, replaced] = replacement.key.split("/");
+  const { name, pi } = Object(value);
+  if (key.startsWith("pi/")) return name === Object(replacement.value).name;
+  return key === `successor/${replaced}` || (key.startsWith("device/") && pi === replaced);
 }
 
 function buildSentence(change: AuthoredChange, words: Wording): string {
