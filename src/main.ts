@@ -138,6 +138,7 @@ async function runNode(config: Config, run: NodeRunOptions): Promise<number> {
     ...demo,
     clock,
     version,
+    program: hints.program,
     signal: interrupt.signal,
     stdout: (text) => stdout(hints.local(text)),
     env: process.env,

@@ -10,7 +10,7 @@ import { visibleJson } from "#base/text/visible-text";
 import { audienceOf, type Caller } from "#feature/caller";
 import { type FeatureContext, redactFor } from "#feature/feature";
 import { type Call, Encoded, Refused } from "#feature/operation";
-import { explainIssue } from "#feature/schema-issue";
+import { explainIssue, mistakeOfIssue } from "#feature/schema-issue";
 import type { PathParams, Route } from "./http/router.ts";
 import { resolveKind } from "./named-kind.ts";
 
@@ -159,5 +159,6 @@ function validate(document: unknown, schema: v.GenericSchema): unknown {
   if (parsed.success) return parsed.output;
 
   const [issue] = parsed.issues;
-  throw new Refused(400, withCodes(explainIssue(issue), codesOf(refusalOfIssue(issue))));
+  const why = withCodes(explainIssue(issue), codesOf(refusalOfIssue(issue)));
+  throw new Refused(400, why, [mistakeOfIssue(issue)]);
 }

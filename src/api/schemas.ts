@@ -3,21 +3,8 @@
 import * as v from "valibot";
 import { diagnosisSchema } from "#base/problems/diagnosis-schema";
 import { described, list, optionalField, wholeNumber } from "#feature/fields";
+import { invalidValue } from "#feature/invalid-value";
 import { pushOutcome } from "#feature/push-outcome";
-
-const invalidValue = v.object({
-  place: described(
-    list(v.string()),
-    "The path to the invalid value. For a device, room or setting, the path starts with the " +
-      'resource, as in `["device", "door", "pin"]` or `["setting", "mqtt", "url"]`.',
-  ),
-  detail: described(v.string(), "An explanation of the error, in English."),
-  type: optionalField(v.string(), "The type of error, such as `missing` or `time-range`."),
-  figures: optionalField(
-    v.record(v.string(), v.string()),
-    "The values that appear in `detail`, by name.",
-  ),
-});
 
 /** The `code` of an error that has no more specific one, by HTTP status. */
 export const DEFAULT_CODES: Readonly<Record<number, string>> = {

@@ -1,5 +1,6 @@
 // The interface between commands and the process around them, which tests can replace.
 
+import type { Program } from "#base/program";
 import type { Config, Surroundings } from "#config/config";
 import type { Loaded } from "#config/load";
 import type { BackupJob } from "#daemon/backup/back-up";
@@ -49,6 +50,8 @@ export interface CliDeps extends Surroundings {
 export interface CommandHints {
   /** Whether the program was installed from the Debian package. If so, texts stay unchanged. */
   readonly isPackage: boolean;
+  /** How the dashboard spells commands. For a clone, they are meant to be run in its folder. */
+  readonly program: Program;
   /** Adapts a text about this machine's node, whose commands need no sudo. */
   local(text: string): string;
   /** Adapts a text about any Pi. Commands with sudo are meant for an installed Pi, and are kept. */

@@ -6,6 +6,7 @@
 
 import { basename, relative } from "node:path";
 import { parseArgs } from "node:util";
+import { INSTALLED_PROGRAM, PROGRAMS } from "#base/program";
 import { COMMAND_LIST } from "./command-list.ts";
 import type { CommandHints } from "./deps.ts";
 import { forShell } from "./format.ts";
@@ -27,6 +28,7 @@ const HINT = new RegExp(
 /** Leaves every message unchanged, which is right on an installed Pi. */
 export const AS_WRITTEN: CommandHints = {
   isPackage: true,
+  program: INSTALLED_PROGRAM,
   local: (text) => text,
   office: (text) => text,
 };
@@ -59,6 +61,7 @@ export function hintsFor({ argv: [, path = "", ...args], cwd, env }: Invocation)
 
   return {
     isPackage: false,
+    program: PROGRAMS.find((known) => known === program) ?? "node bin/watercooler.js",
     local: (text) => text.replace(HINT, (_hint, _sudo, command, rest) => respell(command, rest)),
     office: (text) =>
       text.replace(HINT, (hint, sudo, command, rest) => (sudo ? hint : respell(command, rest))),

@@ -1,6 +1,8 @@
 // Turns Valibot's validation issues into error messages for API clients.
 
 import * as v from "valibot";
+import { mistakeAt, refusalOfIssue } from "#base/problems/refusals";
+import { type InputMistake, reason } from "#base/settings/mistake";
 import { asSentence } from "#base/text/as-sentence";
 
 /** Returns a one-line message that says which field of an input is invalid, and why. */
@@ -19,6 +21,15 @@ export function explainIssue(issue: v.BaseIssue<unknown>): string {
   return issue.received === "undefined"
     ? `The required field "${path}" is missing.`
     : `The value of "${path}" isn't valid. ${asSentence(messageOf(issue))}`;
+}
+
+/** Describes an issue without naming its field, so that a form can use the field's label instead. */
+export function mistakeOfIssue(issue: v.BaseIssue<unknown>): InputMistake {
+  const place = (issue.path ?? []).map(({ key }) => String(key));
+  const why = refusalOfIssue(issue);
+  if (why !== undefined) return mistakeAt(place, why);
+  if (issue.received !== "undefined") return { place, detail: messageOf(issue) };
+  return { place, detail: "This field is required.", ...reason("missing") };
 }
 
 /**

@@ -116,6 +116,9 @@ test("an administrator adds, renames, moves, calibrates and removes another Pi's
   await page.getByRole("link", { name: "Sala de reuniões" }).waitFor();
   await until("its Pi knows", async () => (await device("air"))?.room === "sala-de-reunioes");
 
+  await page.getByLabel("What does the script measure?").selectOption({ label: "Temperature" });
+  await page.getByLabel("Current value (°F)").fill("70.7");
+  await checkAppearance("script-example");
   await press("Create token");
   const command = (await page.locator(".copyable code").textContent()) ?? "";
   const values = page.locator(".device-values");

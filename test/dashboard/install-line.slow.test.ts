@@ -5,7 +5,7 @@ import { join } from "node:path";
 import test from "node:test";
 import { keepPackage, skipWithoutDpkg, withUpdateFolder } from "../support/kept-package.ts";
 import { RealOffice } from "../support/real-office.ts";
-import { launch, skip as skipWithoutBrowser } from "./chromium.ts";
+import { launch, screenshot, skip as skipWithoutBrowser } from "./chromium.ts";
 import { openSignedIn, WARNING_ACCEPTED } from "./sign-in.ts";
 
 const skip = skipWithoutBrowser || skipWithoutDpkg;
@@ -45,4 +45,21 @@ test("an administrator chooses the Pi from which the install command downloads t
     assert.ok(text.includes(part), text);
   }
   assert.deepEqual([...askedOrigins], [origin], "a browser accepts the certificate at one address");
+});
+
+test("a Pi that runs from a clone shows commands that work there", {
+  skip: skipWithoutBrowser,
+}, async (context) => {
+  const office = RealOffice.empty(context);
+  const [lab] = await office.add({ name: "lab-pi", prefix: ["env", "WATERCOOLER_HINTS="] });
+  await lab.up();
+  const browser = await launch();
+  context.after(() => browser.close());
+  const page = await browser.newPage({ locale: "en-GB" });
+  await openSignedIn(page, `${lab.api}/#/add-pi`, await office.addAdministrator());
+
+  await page.getByRole("button", { name: "Create a join code" }).click();
+  await page.getByText(/^node bin\/watercooler\.js up --data ~\/node2 --join \S+$/).waitFor();
+  await screenshot(page, "add-pi-in-clone");
+  assert.equal(await page.getByText("sudo").count(), 0);
 });

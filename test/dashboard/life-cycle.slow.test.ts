@@ -222,6 +222,34 @@ test("the dashboard says what a change affects, and helps to repair it", {
     assert.equal((await devices()).air, undefined);
   });
 
+  await context.test("a form says why a change wasn't saved, in its own words", async () => {
+    await addDevice("porch", { platform: "mqtt_sensor", topic: "porch", room: "Studio" });
+    await addDevice("shed", { platform: "mqtt_sensor", topic: "shed", room: "Studio" });
+    const saveAsOther = async (topic: string) => {
+      await page.locator("[id='setting-mqtt_sensor.topic']").fill(topic);
+      await press("Save");
+      await dialog.getByLabel("It's another sensor").check();
+      await press("Save");
+    };
+
+    await editSettings("shed");
+    await saveAsOther("porch");
+    await page.locator(".field.wrong", { hasText: "already uses the same hardware" }).waitFor();
+    await inspect(page, "duplicate-topic");
+
+    // The replacement succeeds, and then the Pi fails to save the form's other edits.
+    await page.locator("summary", { hasText: "More" }).click();
+    await page.locator("[id='setting-mqtt_sensor.update_interval']").fill("5");
+    const successor = /\/v1\/devices\/shed-\w+$/;
+    const json = { detail: "The disk is full." };
+    await page.route(successor, (route) => route.fulfill({ status: 507, json }));
+    await saveAsOther("garden");
+    await isOnPageOf("shed-\\w+");
+    await page.getByText("your other changes weren't saved. The disk is full.").waitFor();
+    await inspect(page, "edits-not-saved");
+    await page.unroute(successor);
+  });
+
   await context.test("another probe on the same port starts without calibration", async () => {
     const board = { platform: "serial", path: "/dev/ttyUSB0", field: "one", kind: "temperature" };
     await addDevice("board", { ...board, offsets: { temperature: 1 } });

@@ -6,7 +6,7 @@
 
 import * as v from "valibot";
 import type { ActuatorKind } from "#base/readings/actuator";
-import type { InputMistake } from "#base/settings/mistake";
+import { type InputMistake, reason } from "#base/settings/mistake";
 import { text } from "#base/settings/schema-values";
 import { mappingOf } from "#base/settings/values";
 import { hashOf, roomKey } from "#base/text/room-name";
@@ -28,7 +28,7 @@ export const discoverySettings = {
 export function checkSensorSource(settings: object): InputMistake | undefined {
   if (!("discovery_id" in settings)) {
     const detail = "enter the topic that the sensor publishes to, or its discovery_id";
-    return "topic" in settings ? undefined : { place: ["topic"], detail };
+    return "topic" in settings ? undefined : { place: ["topic"], detail, ...reason("missing") };
   }
 
   // `lineSettings` say how to parse a topic's messages, so they only apply together with a topic.

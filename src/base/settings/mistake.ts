@@ -33,6 +33,9 @@ export type MistakeType =
   | "rule-without-action"
   | "rule-without-limit"
   | "rule-without-condition"
+  | "rule-for-contact"
+  | "rule-switch-by-room"
+  | "rule-without-target"
   | "secret-moved"
   | "secret-gone"
   | "no-username"
@@ -40,6 +43,7 @@ export type MistakeType =
   | "no-chat" // chat
   | "no-channel"
   | "already-used" // device
+  | "same-hardware" // device
   | "long-codes" // length, max
   | "crossed-limits"
   | "same-pins"

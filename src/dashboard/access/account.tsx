@@ -4,10 +4,11 @@
 import { useShared } from "../browser/shared.ts";
 import { askToSignIn, forgetCredential, refused, signInRequest } from "../connection/credential.ts";
 import { hasUnsuitableLink } from "../connection/credential-checks.ts";
-import { refusalText, unencryptedSession } from "../connection/requests.ts";
+import { unencryptedSession } from "../connection/requests.ts";
 import { SmallButton } from "../parts/controls.tsx";
 import { lazy } from "../parts/lazy.tsx";
 import { useTexts } from "../texts/locale.ts";
+import { refusalText } from "../texts/refusal-text.ts";
 
 const SignInDialog = lazy(async () => (await import("./sign-in.tsx")).SignInDialog);
 

@@ -1,12 +1,15 @@
 // The page for adding a Pi with a join code, and the list of join codes in Settings > Access.
 
 import { useState } from "preact/hooks";
+import { INSTALLED_PROGRAM } from "#base/program";
 import type { JoinCodeDocument } from "#trust/members/schemas";
+import { ownComputerLine } from "#trust/members/shared/install-line";
 import { ADD_PI_HREF, piHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { ReadStatus } from "../connection/read-status.tsx";
 import { send } from "../connection/requests.ts";
 import { useRead } from "../connection/use-read.ts";
+import { useUser } from "../connection/user.ts";
 import { Allowed } from "../forms/allowed.tsx";
 import { Choice, Copyable, type Fields, Form, FormDialog } from "../forms/forms.tsx";
 import { EmptyState, PageTitle, Status } from "../parts/layout.tsx";
@@ -46,6 +49,8 @@ export function AddPiPage({ office }: { readonly office: LiveOffice }) {
 export function AddPi({ office }: { readonly office: LiveOffice }) {
   const t = useTexts("access");
   const [code, setCode] = useState("");
+  // Only a Pi that wasn't installed from the package, such as a clone, names its program.
+  const program = useUser()?.program;
   const [initialPis] = useState(office.nodes);
   const joinedPis = [...office.nodes.values()].filter(({ id }) => !initialPis.has(id));
 
@@ -77,8 +82,19 @@ export function AddPi({ office }: { readonly office: LiveOffice }) {
   return (
     <>
       <InstallLine office={office} code={code} />
-      <p class="muted">{t("installedAlready")}</p>
-      <Copyable text={`sudo watercooler join ${code}`} />
+      {program === undefined ? (
+        <>
+          <p class="muted">{t("installedAlready")}</p>
+          <Copyable text={`${INSTALLED_PROGRAM} join ${code}`} />
+        </>
+      ) : (
+        <>
+          <p>{t("onThisComputer")}</p>
+          <Copyable text={ownComputerLine(program, initialPis.size + 1, code)} />
+          <p class="muted">{t("onOtherComputer")}</p>
+          <Copyable text={`${program} up --join ${code}`} />
+        </>
+      )}
       <div role="status">
         {joinedPis.length === 0 && <p class="muted">{t("waitingForPi")}</p>}
         {joinedPis.map(({ id, name }) => (

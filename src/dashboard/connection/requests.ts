@@ -7,11 +7,9 @@
 
 import type { TFunction } from "i18next";
 import type { ErrorResponse } from "#api/schemas";
-import { languageOfTexts } from "#base/language/translate";
-import { type DiagnosisCodes, withCodes } from "#base/problems/diagnosis";
-import { refusalIn } from "#base/problems/refusals";
 import { parseJson } from "#base/text/json";
 import { Shared } from "../browser/shared.ts";
+import { type LabelOf, type Refusal, refusalText } from "../texts/refusal-text.ts";
 import {
   askToSignIn,
   credential,
@@ -53,15 +51,8 @@ export interface RequestOptions {
 export type WriteResult<T = unknown> =
   { readonly ok: true; readonly document: T; readonly etag?: string } | FailedRequest;
 
-export interface FailedRequest {
+export interface FailedRequest extends Refusal {
   readonly ok: false;
-  readonly status: number;
-  /** The Pi's error message. */
-  readonly detail: string;
-  /** The codes for translating `detail`. */
-  readonly codes?: DiagnosisCodes;
-  /** The fields of the body that were wrong. */
-  readonly errors?: ErrorResponse["errors"];
 }
 
 /** Counts the successful writes, each of which may have made the loaded data outdated. */
@@ -272,7 +263,11 @@ function parseFailure(status: number, body: string): FailedRequest {
 }
 
 /** Returns the message to show to the user for a failed request. */
-export function errorText(failed: FailedRequest, t: TFunction<"common">): string {
+export function errorText(
+  failed: FailedRequest,
+  t: TFunction<"common">,
+  labelOf?: LabelOf,
+): string {
   if (failed.status === NO_ANSWER && needsNewCertificate.value) {
     return `${t("newCertificate")} ${t("newCertificateHelp")}`;
   }
@@ -282,13 +277,7 @@ export function errorText(failed: FailedRequest, t: TFunction<"common">): string
   if (failed.codes?.code === "not-found") return t("goneMeanwhile");
   if (lacksPermission(failed) && !isSignedIn() && !isUnencrypted(failed)) return t("signInFirst");
 
-  return refusalText(failed, t);
-}
-
-/** Returns the Pi's own explanation, in the user's language if there is a translation. */
-export function refusalText(failed: FailedRequest, t: TFunction<"common">): string {
-  const text = refusalIn(languageOfTexts(t), withCodes(failed.detail, failed.codes));
-  return text || t("unexplainedFailure", { status: failed.status });
+  return refusalText(failed, t, labelOf);
 }
 
 /** Returns a response's parsed body, or undefined if the Pi refused or didn't respond. */

@@ -269,7 +269,8 @@ export function DeviceForm({ office, id, settings, room }: Props) {
     const control = document.getElementById(`setting-${pathOf(name)}`);
     control?.closest("details")?.setAttribute("open", "");
     control?.focus();
-    return name in fields ? failure(formTexts.t("mistakes")) : result;
+    // If the form doesn't show the field, the error appears above the button instead.
+    return control === null ? result : failure(formTexts.t("mistakes"));
   };
 
   // For a new device, don't ask again for the values that the wizard has already filled in.

@@ -28,6 +28,7 @@ import { ForgottenKinds } from "./forgotten-kinds.tsx";
 import { FormerDevice } from "./former-device.tsx";
 import { RefusedValues } from "./refused-values.tsx";
 import { SubjectPage } from "./subject-page.tsx";
+import { UnsavedEdits } from "./unsaved-edits.tsx";
 import { useDevices } from "./use-devices.ts";
 import { Value } from "./value.tsx";
 
@@ -103,6 +104,7 @@ export function DevicePage({ office, id }: { office: LiveOffice; id: string }) {
         <DeviceMenu office={office} device={device} devices={devices ?? []} />
       </PageTitle>
       {failure}
+      <UnsavedEdits id={id} />
       <ProblemNotes problems={[...ruleAlerts, ...brokenReferences]} />
       {!(room && actuator) && <ProblemNotes problems={problems} />}
       {device.warning && <p class="note poor">{device.warning}</p>}

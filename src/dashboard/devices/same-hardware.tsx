@@ -11,6 +11,7 @@ import { SecondaryButton, submitting } from "../parts/controls.tsx";
 import { Dialog } from "../parts/dialog.tsx";
 import { useTexts } from "../texts/locale.ts";
 import { replaceDevice, replaceHref } from "./replacement.ts";
+import { unsavedEdits } from "./unsaved-edits.tsx";
 
 const HARDWARE = ["same", "other"] as const;
 type Hardware = (typeof HARDWARE)[number];
@@ -107,7 +108,8 @@ export async function addSuccessor(
   // The successor has inherited the old device's role, which must not undo the user's other edits.
   // A device without a room of its own follows its Pi, which may be one of those edits.
   const { password: _, ...ownEdits }: Values = { room: settings.room, ...edits };
-  await editDevice(successor, (inherited) => ({ ...inherited, ...ownEdits }));
+  const edited = await editDevice(successor, (inherited) => ({ ...inherited, ...ownEdits }));
+  if (!edited.ok) unsavedEdits.set({ id: successor, failed: edited });
   location.hash = deviceHref(successor);
   return added;
 }

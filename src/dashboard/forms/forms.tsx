@@ -46,12 +46,13 @@ export function Form(props: FormProps) {
 
     setError(undefined);
     setBusy(true);
-    const fields = Object.fromEntries(new FormData(event.currentTarget)) as Fields;
+    const form = event.currentTarget;
+    const fields = Object.fromEntries(new FormData(form)) as Fields;
     const result = await submit(fields).catch(() => undefined);
     setBusy(false);
 
     if (!result) return setError(t("noAnswer"));
-    if (!result.ok) return setError(errorText(result, t));
+    if (!result.ok) return setError(errorText(result, t, (place) => findLabel(form, place)));
 
     setError("");
     onSuccess?.(fields);
@@ -79,6 +80,14 @@ export function Form(props: FormProps) {
       </p>
     </form>
   );
+}
+
+/** Returns the label of the field that is named like the last key of a mistake's `place`. */
+function findLabel(form: HTMLFormElement, place: readonly string[]): string | undefined {
+  const field = form.elements.namedItem(place.at(-1) ?? "");
+  const label = field instanceof Element ? field.closest("label") : undefined;
+  // The text comes first in a label, and is followed by the field with any options.
+  return label?.firstChild?.textContent?.trim();
 }
 
 interface FormDialogProps

@@ -3,15 +3,14 @@
 
 import type { TFunction } from "i18next";
 import { LANGUAGE_CODES } from "#base/language/languages";
-import { optionalText } from "#base/language/optional-text";
 import { textsIn } from "#base/language/translate";
-import { refusalIn } from "#base/problems/refusals";
 import { messageIn } from "#base/problems/rule-message";
 import type { InputMistake } from "#base/settings/mistake";
 import { mappingOf, secretHint } from "#base/settings/values";
 import { kindOfSetting, SettingNames, settingWord } from "#office/settings/shared/setting-names";
 import { languageName } from "../texts/language-name.ts";
 import type { Locale } from "../texts/locale.ts";
+import { mistakeText } from "../texts/mistake-text.ts";
 import { controlFor, type FormSchema, isYes } from "./form-schema.ts";
 
 export interface SettingsTexts {
@@ -36,6 +35,8 @@ export interface SettingsTexts {
    * stay unchanged.
    */
   example(text: string): string;
+  /** Writes a duration such as "15min" in words. Other texts stay unchanged. */
+  duration(text: string): string;
   /** Formats a setting's value for display. Returns "" if there is no value. */
   value(schema: FormSchema, path: string, value: unknown): string;
 }
@@ -49,20 +50,9 @@ export function settingsTexts({ settings, format }: Locale): SettingsTexts {
     help: names.help(path, type) ?? description.replaceAll("`", ""),
   });
 
-  // `type` is the error's code, `figures` are the values in its message, and `detail` is its
-  // English text. Prefer the form's own wording, then the allowed values, then the API's message.
-  const mistake = ({ type = "", figures = {}, detail }: InputMistake) => {
-    if (type === "time-range") {
-      const min = format.formats.duration(figures.min ?? "");
-      const max = format.formats.duration(figures.max ?? "");
-      return t("mistakeTexts.time-range", { min, max });
-    }
+  const mistake = (found: InputMistake) => mistakeText(found, format.formats);
 
-    const text = optionalText(t, "mistakeTexts", type, figures);
-    if (text !== undefined) return text;
-    if (figures.allowed !== undefined) return t("allowed", { values: figures.allowed });
-    return refusalIn(settings.language, { code: type, values: figures, text: detail });
-  };
+  const duration = (text: string) => format.formats.duration(text);
 
   const word = (choice: unknown) => {
     const language = LANGUAGE_CODES.find((code) => code === choice);
@@ -91,13 +81,12 @@ export function settingsTexts({ settings, format }: Locale): SettingsTexts {
       case "secret":
         return secretHint(value) || t("secretSet");
       case "span":
-        // Turn "15min" into "15 min", with a no-break space.
-        return String(value).replace(/([a-z]+)$/, "\u00a0$1");
+        return duration(String(value));
       default:
         return word(value);
     }
   };
 
   const example = (text: string) => messageIn(settings.language, text);
-  return { t, names, field, mistake, word, example, value: valueText };
+  return { t, names, field, mistake, word, example, duration, value: valueText };
 }

@@ -8,9 +8,8 @@ import type { SettingsTexts } from "./settings-texts.ts";
 export function valueText(key: string, value: unknown, texts: SettingsTexts): string {
   if (typeof value === "boolean") return value ? texts.t("yes") : texts.t("no");
   if (typeof value !== "object" || value === null || Array.isArray(value)) {
-    // `{}` stands in for the unknown schema. The pattern turns a duration such as "15min" into "15
-    // min", with a no-break space.
-    return texts.value({}, key, value).replace(/^([\d.]+)([a-z]+)$/, "$1\u00a0$2");
+    // `{}` stands in for the unknown schema. Any text that isn't a duration stays unchanged.
+    return texts.duration(texts.value({}, key, value));
   }
 
   const parts = Object.entries(value).map(([name, inner]) => {

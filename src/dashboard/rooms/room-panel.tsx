@@ -2,6 +2,7 @@
 
 import { useState } from "preact/hooks";
 import { isRoomName, PLACE_LENGTH_MAX, ROOM_NAME_LENGTH_MAX } from "#base/text/room-name";
+import { COMFORT_KINDS } from "#config/shared/comfort-range";
 import type { FeedCheckDocument } from "#office/calendars/schemas";
 import type { NewRoom, RoomDocument } from "#office/rooms/schemas";
 import type { LiveOffice } from "../connection/office.ts";
@@ -85,20 +86,23 @@ export function RoomPanel({ office, room: existingRoom, close }: Props) {
     setStatus("");
     if (isTaken) return setError(t("nameTaken", { name: name.trim() }));
 
-    // "crossed-limits" means that the comfort range's lower limit isn't below its upper limit.
-    const crossedLimits = failed.errors?.find(({ type }) => type === "crossed-limits");
-    setError(crossedLimits ? texts.mistake(crossedLimits) : errorText(failed, tCommon));
+    setError(errorText(failed, tCommon, labelOfMistake));
+  };
+
+  const labels: Record<string, string> = {
+    name: tCommon("name"),
+    floor: tCommon("floorLabel"),
+    building: t("building"),
+    bookable: t("bookable"),
+  };
+  const labelOfMistake = (place: readonly string[]) => {
+    const key = place.at(-1) ?? "";
+    return key in COMFORT_KINDS ? texts.names.title(`comfort_range.${key}`) : labels[key];
   };
 
   const saveRoom = (before: RoomDocument | undefined) => {
     if (before === undefined) return send<RoomDocument>("POST", "/v1/rooms", valuesOf(edited));
 
-    const labels: Record<string, string> = {
-      name: tCommon("name"),
-      floor: tCommon("floorLabel"),
-      building: t("building"),
-      bookable: t("bookable"),
-    };
     const resource = `/v1/rooms/${before.room}`;
     const base = valuesOf(before);
     const after = valuesOf({ ...before, ...edited });

@@ -15,14 +15,19 @@ export function RefusedSettings({ stored, save }: Props) {
   const { texts } = useForm();
   return (
     <>
-      {stored.refused.map(({ key, reason }) => (
-        <section class="panel conflict" key={key}>
-          <p role="status">{texts.t("refused", { reason })}</p>
-          <SecondaryButton onClick={() => save({ [key]: null })}>
-            {texts.t("remove")} {key}
-          </SecondaryButton>
-        </section>
-      ))}
+      {stored.refused.map(({ key, errors: [mistake] = [] }) => {
+        const setting = texts.names.fullTitle(key);
+        return (
+          <section class="panel conflict" key={key}>
+            <p role="status">
+              {texts.t("refused", { setting })} {mistake && texts.mistake(mistake)}
+            </p>
+            <SecondaryButton onClick={() => save({ [key]: null })}>
+              {texts.t("remove")} {setting}
+            </SecondaryButton>
+          </section>
+        );
+      })}
     </>
   );
 }

@@ -25,6 +25,8 @@ interface Claim {
   readonly key: string;
   /** The resource's name, such as "GPIO17". It is also used in error messages. */
   readonly resource: string;
+  /** Set if the name is an ID that we have derived, which error messages must not show. */
+  readonly isInternal?: true;
   /**
    * Two devices can only share the resource if both set this to the same value. For example, all
    * I2C sensors share GPIO2 as "I2C", but a relay can't use that pin too.
@@ -32,6 +34,8 @@ interface Claim {
   readonly sharedAs?: string | undefined;
 }
 
+/** A conflict between wireless devices is reported for the first of these settings that they have. */
+const IDENTIFYING_KEYS = ["topic", "entity", "discovery_id", "mac", "address"];
 const NO_SUCH_PI = 'The office has no Pi with this ID. Run "watercooler pis" to see all Pis.';
 /** The serial ports that use the UART pins of the Pi's header. */
 const HEADER_PORT = /^\/dev\/(?:serial0|ttyAMA0|ttyS0)$/;
@@ -103,8 +107,8 @@ export const blockedDevices = ofTables(
 function diagnosisOf({ type, figures }: InputMistake): CodedDiagnosis {
   if (type === "same-codes") return diagnose("conflict-same-codes");
   if (type === "same-pins") return diagnose("conflict-same-pins");
-  if (type !== "already-used") return diagnose("conflict-bad-pin");
-  return diagnose("conflict-in-use", { device: figures?.device ?? "" });
+  if (figures?.device === undefined) return diagnose("conflict-bad-pin");
+  return diagnose("conflict-in-use", { device: figures.device });
 }
 
 /** Returns the 40 pins of a Pi's header, each with the device that uses it. */
@@ -130,14 +134,14 @@ class TakenResources {
       ...officeWideClaims(device).map((claim) => [claim.resource, claim] as const),
     ];
 
-    for (const [resourceId, { key, resource, sharedAs }] of wanted) {
+    for (const [resourceId, { key, resource, sharedAs, isInternal }] of wanted) {
       const owner = this.owners.get(resourceId);
       if (owner === undefined || (sharedAs !== undefined && sharedAs === owner.sharedAs)) continue;
 
-      // A wireless device is claimed by an internal ID, which would mean nothing to the user.
-      const shown = key === "platform" ? "the same hardware or topic" : resource;
+      const shown = isInternal ? "the same hardware or topic" : resource;
+      const type = isInternal ? "same-hardware" : "already-used";
       const detail = `"${owner.name}" already uses ${shown}. Change or remove one of the devices.`;
-      return { place: [key], detail, ...reason("already-used", { device: owner.name }) };
+      return { place: [key], detail, ...reason(type, { device: owner.name }) };
     }
 
     for (const [resourceId, claim] of wanted)
@@ -217,7 +221,8 @@ function wiredClaims(device: DeviceConfig): readonly Claim[] {
 function officeWideClaims({ config }: DeviceConfig): readonly Claim[] {
   if (config.platform !== "shelly" && config.platform !== "tasmota") {
     const resource = discoverableOf(config.platform)?.id({ ...config });
-    return resource === undefined ? [] : [{ key: "platform", resource }];
+    const key = IDENTIFYING_KEYS.find((name) => name in config) ?? "platform";
+    return resource === undefined ? [] : [{ key, resource, isInternal: true }];
   }
 
   const [relayAtAddress] = namePlug({ ...config, mac: undefined });

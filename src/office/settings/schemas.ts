@@ -4,6 +4,7 @@
 
 import * as v from "valibot";
 import { described, list } from "#feature/fields";
+import { invalidValue } from "#feature/invalid-value";
 
 export const settingsSchema = v.object({
   values: described(
@@ -13,7 +14,13 @@ export const settingsSchema = v.object({
       "`influx` and `mqtt` are only returned to administrators.",
   ),
   refused: described(
-    list(v.object({ key: v.string(), reason: v.string() })),
+    list(
+      v.object({
+        key: v.string(),
+        reason: v.string(),
+        errors: v.exactOptional(list(invalidValue)),
+      }),
+    ),
     "Stored settings that this Pi has rejected and doesn't apply.",
   ),
   default_time_zone: described(

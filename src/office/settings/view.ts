@@ -2,7 +2,7 @@
 
 import { type Values, withValue } from "#base/settings/values";
 import type { Replica } from "#mesh/protocol/replica/replica";
-import { problemsText } from "./resolve.ts";
+import { firstProblems, problemsText } from "./resolve.ts";
 import type { SettingsDocument } from "./schemas.ts";
 import { withoutSecret } from "./secrets.ts";
 import { isIntegrationSetting } from "./shared/settings-pages.ts";
@@ -32,7 +32,11 @@ export function settingsDocument(
 
   return {
     ...common,
-    refused: [...refused].map(([key, problems]) => ({ key, reason: problemsText(problems) })),
+    refused: [...refused].map(([key, problems]) => ({
+      key,
+      reason: problemsText(problems),
+      errors: firstProblems(problems),
+    })),
     complete: true,
   };
 }

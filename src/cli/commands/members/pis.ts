@@ -12,7 +12,7 @@ import {
   newJoinCodeSchema,
   USES_MAX,
 } from "#trust/members/schemas";
-import { packageLine, releaseLine } from "#trust/members/shared/install-line";
+import { ownComputerLine, packageLine, releaseLine } from "#trust/members/shared/install-line";
 import type { Cli } from "../../cli.ts";
 import { emptyIfFailed } from "../../client.ts";
 import { fetchDependents, formatDependents } from "../../dependents.ts";
@@ -185,7 +185,7 @@ function ownComputerText({ homedir }: Cli, code: string): string {
   let number = 2;
   while (existsSync(`${homedir}/node${number}`)) number += 1;
 
-  const line = `watercooler up --data ~/node${number} --join ${code}`;
+  const line = ownComputerLine("watercooler", number, code);
   return `To start another Pi on this computer, run:\n\n    ${line}\n`;
 }
 

@@ -91,7 +91,9 @@ export class TableLoader {
       throw new ExitError(EXIT.failed, "This Pi's version of Watercooler is too old. Update it.");
     }
     if (!isComplete) {
-      const advice = "Choose another period, or another Pi with --node.";
+      const advice =
+        'To do that, run "sudo watercooler pis remove NAME". Otherwise, choose another period, ' +
+        "or another Pi with --node.";
       throw new ExitError(EXIT.failed, `${refusal("history-missing").text} ${advice}`);
     }
 

@@ -44,6 +44,11 @@ export function releaseLine(installer: InstallerDocument, code?: string): string
   return withCode(`curl -fsSL "${installer.release}/install.sh" | sudo sh -s --`, code);
 }
 
+/** Returns the command that starts one more Pi on the same computer, in the folder `~/nodeNUMBER`. */
+export function ownComputerLine(program: string, number: number, code: string): string {
+  return `${program} up --data ~/node${number} --join ${code}`;
+}
+
 function withCode(line: string, code: string | undefined): string {
   return code === undefined ? line : `${line} --join ${code}`;
 }
