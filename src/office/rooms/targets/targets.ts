@@ -81,13 +81,15 @@ export class Targets {
     const row = targetTable.row(replica, { room, kind });
     const heardMs = row && replica.get(row.by, targetTable.entryKey(row.key))?.heardMs;
     const isRecent = clock.monotonicMs() - (heardMs ?? -Infinity) < UNDO_TOGETHER_MS;
-    const isFollowUp = author !== undefined && row?.author?.name === author && isRecent;
+    const isSameAuthor = author !== undefined && row?.author?.name === author;
 
     // The comfort temperature only stands in for a missing target, so it is restored by clearing
     // the target.
     const target = this.get(room, kind);
     const current = target?.comfort ? null : target?.value;
-    const wanted = isFollowUp ? row.value.before : current;
+    // A series of changes ends with its target, for example when someone resumes the schedule.
+    const stillApplies = Number(current ?? Number.NaN) === row?.value.value;
+    const wanted = isSameAuthor && isRecent && stillApplies ? row.value.before : current;
     return wanted === undefined || wanted === null ? null : Number(wanted);
   }
 }
