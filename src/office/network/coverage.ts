@@ -89,6 +89,12 @@ export class Coverage {
     );
   }
 
+  /** Whether a Pi is offline, and was scanning a subnet until then. */
+  isLostScanner(pi: NodeId, subnet: string): boolean {
+    const member = this.members.get(subnet)?.find((candidate) => candidate.pi === pi);
+    return member?.role === "scanning" && !this.isInContact(pi);
+  }
+
   /** Whether a Pi scans a subnet, or is about to. */
   hasScanner(subnet: string): boolean {
     return this.findWorkingMembers(subnet).some(
@@ -96,10 +102,20 @@ export class Coverage {
     );
   }
 
-  /** Returns the reason why no Pi has reported a registered host. */
-  whyUnseen(): UnknownReason {
+  /**
+   * Returns the reason why no Pi has reported a registered host. The finished scan of a Pi that has
+   * gone offline still counts for `awayAfterMs`, while its successor scans again.
+   */
+  whyUnseen(awayAfterMs: Millis): UnknownReason {
+    const hasJustScanned = (member: SubnetMember) =>
+      this.isLostScanner(member.pi, member.subnet) &&
+      !isInFirstScan(member) &&
+      this.unreachedMs(member.pi) <= awayAfterMs;
+    const isUnchecked = (member: SubnetMember) =>
+      isInFirstScan(member) && !this.members.get(member.subnet)?.some(hasJustScanned);
+
     const working = [...this.members.keys()].flatMap((subnet) => this.findWorkingMembers(subnet));
-    if (working.some(isInFirstScan)) return "not-checked";
+    if (working.some(isUnchecked)) return "not-checked";
 
     return this.skipsAddresses() ? "partly-scanned" : "never-seen";
   }

@@ -86,7 +86,9 @@ function decideHostState(
   awayAfterMs: Millis,
 ): StateDecision {
   const [latest] = hostReports;
-  if (latest === undefined) return { state: "unknown", reason: coverage.whyUnseen(), reports: [] };
+  if (latest === undefined) {
+    return { state: "unknown", reason: coverage.whyUnseen(awayAfterMs), reports: [] };
+  }
 
   const here = hostReports.filter(({ state, by }) => state === "here" && coverage.isInContact(by));
   if (here.length > 0) return { state: "here", reports: here };
@@ -99,11 +101,16 @@ function decideHostState(
 
   // If a scanner has recently gone offline and another Pi has taken over its subnet, keep using its
   // last report, so that its hosts don't briefly become unknown.
-  const inherited = latestReports.find(
-    ({ state, by, subnet }) =>
-      state === "here" && coverage.unreachedMs(by) <= awayAfterMs && coverage.hasScanner(subnet),
+  const recent = latestReports.filter(
+    ({ by, subnet }) => coverage.unreachedMs(by) <= awayAfterMs && coverage.hasScanner(subnet),
   );
-  if (inherited !== undefined) return { state: "here", reports: [inherited] };
+  const wasHere = recent.find(({ state }) => state === "here");
+  if (wasHere !== undefined) return { state: "here", reports: [wasHere] };
+
+  const wasGone = recent.find(
+    ({ state, by, subnet }) => state === "gone" && coverage.isLostScanner(by, subnet),
+  );
+  if (wasGone !== undefined) return { state: "gone", reports: [wasGone] };
 
   return { state: "unknown", reason: coverage.whyUnknown(latest.subnet), reports: [latest] };
 }

@@ -199,3 +199,26 @@ test("a host that is here keeps its address, unless a scanner sees only another 
   assert.deepEqual(addressCounts("off", "gone"), [1, 0]);
   assert.deepEqual(addressCounts("scanning", "here"), [1, 0]);
 });
+
+test("what a lost scanner knew still counts while its successor scans for the first time", () => {
+  const lost = new Site(1, "lost");
+  const successor = new Site(2, "successor");
+  connect([lost, successor]);
+  setRole(lost, "scanning");
+  const host = { ips: ["10.0.0.5"], version: 1, sinceWallMs: 0, seenWallMs: 0 };
+  hostTable.set(lost.at(0), { mac: MAC, subnet: SUBNET }, { ...host, state: "gone" });
+  meet([lost, successor], 0);
+  assert.equal(mapOf(successor)[0]?.state, "gone");
+
+  connectionsTable.set(successor.at(1), ONLY, { active: [] });
+  setRole(successor, "scanning", SUBNET, 64);
+  // The Pi times a loss from the moment at which it notices it.
+  assert.equal(mapOf(successor)[0]?.state, "gone");
+  const statesAt = (nowMs: number) => {
+    const [view] = mapOf(successor, nowMs);
+    const coverage = new Coverage(contextOf(successor, nowMs));
+    return [view?.reason ?? view?.state, coverage.whyUnseen(10 * MINUTE_MS)];
+  };
+  assert.deepEqual(statesAt(MINUTE_MS), ["gone", "never-seen"]);
+  assert.deepEqual(statesAt(11 * MINUTE_MS), ["not-checked", "not-checked"]);
+});
