@@ -36,7 +36,7 @@ export function lastSent(
     // The value already had an age when its row was written, and the row arrived here at `heardMs`.
     const storedMs = row.heardMs - reading.ageMs;
 
-    // Repeats of a value aren't stored, so assume that they were on time unless it has gone stale.
+    // Filters can hold back repeats, so assume that those were on time unless the value is stale.
     const intervalMs = reading.pauses && findInterval(reading.pauses);
     if (intervalMs === undefined || reading.everyMs === 0)
       return [{ ...reading, takenMs: storedMs }];

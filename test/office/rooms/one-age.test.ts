@@ -52,3 +52,13 @@ for (const seconds of [0, 2.5, 5, 7.5]) {
     assert.equal(reading?.age_s, 0);
   });
 }
+
+test("a script that repeats one value keeps its reading new", async (context) => {
+  const office = new MemoryOffice(context);
+  const lab = await office.add("lab-pi", "lab", "sensors: [{ platform: push, name: desk }]");
+  for (let count = 0; count < 15; count++) {
+    await lab.call("POST /v1/readings", { sensor: "desk", kind: "temperature", value: 21 });
+    await office.run(20 * SECOND_MS);
+    assert.deepEqual(await readTemperature(lab), { minutes: 0, stale: false });
+  }
+});

@@ -10,6 +10,7 @@ import { createFilterChain, type FilterChain } from "../filters/filters.ts";
 
 /** A reading this close to the time of a heartbeat counts as that heartbeat. */
 const JITTER_MS = 10 * SECOND_MS;
+const SCRIPT_HEARTBEAT_MS = 15 * SECOND_MS;
 
 /** Without configured filters, this stage passes every value on. */
 export const applyFilters: CreateStage = (channel, next) =>
@@ -20,6 +21,16 @@ export const applyFiltersOrDeadband: CreateStage = (channel, next) => {
   const { kind, device } = channel;
   const specs = device.config.filters[kind] ?? [{ delta: propertiesOf(kind).deadband }];
   return runFilters(channel, specs, next);
+};
+
+/**
+ * Like `applyFiltersOrDeadband`, but it also passes a repeated value on, unless it comes within
+ * about 10 seconds. People check a reading's age to see whether their script is running.
+ */
+export const applyFiltersOrLimitRepeats: CreateStage = (channel, next) => {
+  const { kind, device } = channel;
+  const defaults = [{ delta: propertiesOf(kind).deadband }, { heartbeat: SCRIPT_HEARTBEAT_MS }];
+  return runFilters(channel, device.config.filters[kind] ?? defaults, next);
 };
 
 function runFilters(channel: Channel, specs: readonly FilterSpec[], next: Take): Stage {

@@ -3,7 +3,7 @@
 
 import type { CreateStage } from "../channel.ts";
 import { calibrate } from "./calibration.ts";
-import { applyFilters, applyFiltersOrDeadband } from "./filters.ts";
+import { applyFilters, applyFiltersOrDeadband, applyFiltersOrLimitRepeats } from "./filters.ts";
 import { expireOnSchedule } from "./freshness.ts";
 import { keepInOrder } from "./order.ts";
 import { refuseImpossible, refuseReportedFailure } from "./plausibility.ts";
@@ -37,7 +37,7 @@ export const SCRIPT_STAGES: readonly CreateStage[] = [
   refuseImpossible,
   holdScriptSpikes,
   expireScriptValue,
-  applyFiltersOrDeadband,
+  applyFiltersOrLimitRepeats,
   calibrate,
 ];
 
