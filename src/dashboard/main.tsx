@@ -9,6 +9,7 @@ import { syncNodeClock } from "./browser/node-clock.ts";
 import { loadChoices, settingsWith } from "./browser/preferences.ts";
 import { watchCredentials } from "./connection/credential-checks.ts";
 import { finishPageMove } from "./connection/page-move.ts";
+import { resumeSignOuts } from "./connection/sign-out.ts";
 import { loadLanguage } from "./texts/load-language.ts";
 
 ignoreInputIfFramed();
@@ -19,6 +20,7 @@ void fetch("/", { method: "HEAD" }).then(syncNodeClock, () => {});
 
 const linkChecked = watchCredentials();
 finishPageMove();
+resumeSignOuts();
 
 void Promise.all([loadLanguage(settingsWith(loadChoices()).language), linkChecked]).then(() => {
   const page = document.getElementById("page");

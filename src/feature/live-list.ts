@@ -6,6 +6,7 @@
 
 import type * as v from "valibot";
 import type { Audience } from "#base/problems/audience";
+import type { Entry } from "#mesh/protocol/replica/entry";
 // biome-ignore lint/suspicious/noImportCycles: The context's type lists all features.
 import type { FeatureContext } from "./feature.ts";
 
@@ -40,6 +41,8 @@ export interface LiveList<T = unknown, Item extends object = object> {
   isFor?(reader: Audience, item: Item): boolean;
   /** The names of other lists. Whenever one of them changes, this list is read again too. */
   readonly changesWith?: readonly string[];
+  /** Whether a new entry changes this list, even though its table doesn't name the list. */
+  isChangedBy?(entry: Entry, context: FeatureContext): boolean;
   /** Set this if the feature only runs on some Pis. The other Pis omit the list from snapshots. */
   readonly isOptional?: true;
   /**

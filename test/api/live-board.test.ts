@@ -12,7 +12,7 @@ import { kitchenPi } from "../support/api-harness.ts";
 import { node } from "../support/example-views.ts";
 import type { MemoryPi } from "../support/memory-office.ts";
 
-const ALL_TOPICS = new Set(["rooms", "nodes", "people"]);
+const ALL_TOPICS = new Set(["rooms", "nodes", "people", "alerts"]);
 const PHONE = "3c:22:fb:00:00:01";
 
 const changesOf = (board: LiveBoard, version: number, audience: Audience) =>
@@ -129,4 +129,25 @@ test("only administrators are told when a maintenance alert starts or ends", asy
   board.refresh(ALL_TOPICS, 2);
   assert.deepEqual(changesOf(board, version, "administrators").gone, { alerts: [chore.id] });
   assert.deepEqual(changesOf(board, version, "users"), { type: "change" });
+});
+
+test("a leak and an edit reach their lists without waiting for a poll", async (context) => {
+  const pi = await kitchenPi(context);
+  const board = new LiveBoard(pi.context);
+  const affectedBy = async (action: () => unknown) => {
+    const affected: string[] = [];
+    const stop = pi.context.subscribe((lists, _, entries) => {
+      affected.push(...board.findAffected(lists, entries));
+    });
+    await action();
+    await Promise.resolve();
+    stop();
+    return affected;
+  };
+
+  assert.ok(!(await affectedBy(() => pi.measure(22))).includes("alerts"));
+  assert.ok((await affectedBy(() => pi.measure(1, { kind: "leak" }))).includes("alerts"));
+  const addToken = () => pi.createToken({ name: "Hall screen", role: "view" });
+  assert.ok((await affectedBy(addToken)).includes("edits"));
+  assert.ok(board.findAffected(new Set(["alerts"])).includes("alerts"));
 });

@@ -37,6 +37,7 @@ test("a reader receives a snapshot, then only changes", async (context) => {
     "bookings",
     "thermostats",
     "self",
+    "edits",
     "actuators",
     "rooms",
     "alerts",

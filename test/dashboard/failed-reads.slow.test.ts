@@ -4,28 +4,16 @@ import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import type { Page, Route } from "playwright-core";
 import { MINUTE_MS } from "#base/time/time";
-import { SETTINGS_PAGES } from "#office/settings/shared/settings-pages";
 import { AS_ADMINISTRATOR } from "../support/api-harness.ts";
 import { until } from "../support/until.ts";
 import { screenshot, skip, tableRow, toggleAccountMenu, waitForText } from "./chromium.ts";
 import { Inspector } from "./layout/inspector.ts";
 import { serveOffice } from "./layout/offices.ts";
+import { addressesOf } from "./layout/page-addresses.ts";
 import { routeKinds, SCREENS, show, unfold } from "./layout/tour.ts";
 import { serveKitchen } from "./served-office.ts";
 import { browser } from "./shared-browser.ts";
 import { openSignedIn } from "./sign-in.ts";
-
-/** The pages of the views whose address isn't simply `#/VIEW`. */
-const PAGES: Readonly<Record<string, readonly string[]>> = {
-  office: ["/#/", "/#/?view=plan"],
-  room: ["/#/room/lab"],
-  pi: ["/#/pis/lab-pi"],
-  device: ["/#/devices/heater"],
-  "add-device": ["/#/devices/new/plug/relay"],
-  settings: SETTINGS_PAGES.map((page) => `/#/settings/${page}`),
-  wall: ["/wall"],
-  sign: ["/sign?room=reception"],
-};
 
 /** The user's rights and phone don't belong to a view. Other tests make these reads fail. */
 const NOT_OF_A_VIEW = ["/v1/access", "/v1/me"];
@@ -102,7 +90,7 @@ test("every view recovers from a failed read, and reports a refused one", {
   const allReads = new Set<string>();
 
   for (const view of routeKinds()) {
-    for (const address of PAGES[view] ?? [`/#/${view}`]) {
+    for (const address of addressesOf(view)) {
       const reads = await failEachReadOnce(tab, origin + address);
       assert.equal(await tab.explore("viewName"), view);
       assert.deepEqual(await tab.page.locator(FAILURE).allTextContents(), [], address);

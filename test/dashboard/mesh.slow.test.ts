@@ -192,10 +192,10 @@ test("the dashboard follows a real mesh through changes, a partition and the los
     .locator(".floor-plan", { has: pin })
     .getByRole("button", { name: "Edit plan" })
     .click();
-  await pin.press("ArrowRight");
   await page.getByText("the name and password are already filled in").waitFor();
   await page.keyboard.press("Enter");
   await signedIn(page);
+  await pin.and(page.locator("button")).press("ArrowRight");
 
   const placed = async () => {
     const known = (await (await fetch(`${third}/v1/plan`)).json()) as PlanDocument;

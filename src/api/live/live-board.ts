@@ -14,7 +14,7 @@ import { deleteWhere } from "#base/maps";
 import type { Audience } from "#base/problems/audience";
 import type { Millis } from "#base/time/time";
 import { SECOND_MS } from "#base/time/time";
-import { type FeatureContext, redactFor } from "#feature/feature";
+import { type ChangeListener, type FeatureContext, redactFor } from "#feature/feature";
 import type { LiveList } from "#feature/live-list";
 import type { ItemChange, LiveInterest } from "./live-interest.ts";
 
@@ -49,6 +49,8 @@ interface Item {
   /** When the item was last confirmed, as far as readers have been told. NaN if it has no age. */
   readonly confirmedMs: Millis;
 }
+
+type NewEntries = Parameters<ChangeListener>[2];
 
 /** Decides whether to send an item. */
 type Filter = (key: string, change: ItemChange) => boolean;
@@ -180,7 +182,7 @@ function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
 /** Holds the newest items of all live lists, each with the version at which it last changed. */
 export class LiveBoard {
   version = 0;
-  /** All the names under which features announce changes that affect a live list. */
+  /** The names of all lists. */
   readonly names: ReadonlySet<string>;
   /** The names of the lists that are expensive to read. */
   readonly costly: readonly string[];
@@ -188,19 +190,28 @@ export class LiveBoard {
   readonly selectableList: DocumentList | undefined;
   private readonly lists: readonly DocumentList[];
 
-  constructor(context: FeatureContext) {
+  constructor(private readonly context: FeatureContext) {
     this.lists = [...context.features].flatMap(([{ live = [] }, feature]) =>
       live.map((list) => new DocumentList(list, () => list.read(feature, context), context)),
     );
-    this.names = new Set(this.lists.flatMap(({ list }) => triggersOf(list)));
+    this.names = new Set(this.lists.map(({ list }) => list.name));
     this.costly = this.lists.filter(({ list }) => list.isCostly).map(({ list }) => list.name);
     this.selectableList = this.lists.find(({ list }) => list.canWait !== undefined);
+  }
+
+  /** Returns the lists to read again after new entries, whose tables have named these lists. */
+  findAffected(names: ReadonlySet<string>, entries: NewEntries = []): readonly string[] {
+    const isAffected = ({ name, changesWith = [], isChangedBy }: LiveList) =>
+      names.has(name) ||
+      changesWith.some((other) => names.has(other)) ||
+      (isChangedBy !== undefined && entries.some((entry) => isChangedBy(entry, this.context)));
+    return this.lists.filter(({ list }) => isAffected(list)).map(({ list }) => list.name);
   }
 
   /** Reads these lists again. Returns whether something changed. */
   refresh(names: ReadonlySet<string>, nowMs: Millis, mode: ComparisonMode = "content"): boolean {
     const comparison: Comparison = { version: this.version + 1, nowMs, mode };
-    const due = this.lists.filter(({ list }) => triggersOf(list).some((name) => names.has(name)));
+    const due = this.lists.filter(({ list }) => names.has(list.name));
     // Use `map` first, because `some` alone wouldn't update the lists after the first change.
     const changed = due.map((documents) => documents.update(comparison)).some(Boolean);
     if (changed) this.version = comparison.version;
@@ -263,9 +274,4 @@ export class LiveBoard {
   prune(oldestVersion: number): void {
     for (const documents of this.lists) documents.prune(oldestVersion);
   }
-}
-
-/** Returns the names of the changes after which a list must be read again. */
-function triggersOf({ name, changesWith }: LiveList): readonly string[] {
-  return changesWith ?? [name];
 }

@@ -134,13 +134,16 @@ export class Live {
   constructor(private readonly context: FeatureContext) {
     this.clock = context.clock;
     this.board = new LiveBoard(context);
-    this.unsubscribe = context.subscribe((lists, urgency) => {
+    this.unsubscribe = context.subscribe((lists, urgency, entries) => {
       if (urgency === "urgent") this.snapshots.clear();
-      if (lists.size === 0 || this.readers.size === 0) return;
+      if (this.readers.size === 0) return;
 
+      const affected = this.board.findAffected(lists, entries);
       if (lists.has("access")) this.closeInvalid();
+      if (affected.length === 0) return;
+
       // With "content", an item is only sent if it differs. Don't overwrite the mode from `poll`.
-      for (const list of lists) this.dirty.set(list, this.dirty.get(list) ?? "content");
+      for (const list of affected) this.dirty.set(list, this.dirty.get(list) ?? "content");
       if (urgency === "urgent") this.hurry();
       this.flushSoon();
     });

@@ -12,6 +12,8 @@ export interface Reading {
   readonly sensor: string;
   readonly kind: Kind;
   readonly value: number;
+  /** The value before the user's calibration offset was added. Only set if there is an offset. */
+  readonly uncorrected?: number | undefined;
   /** The room, if it is not the node's own room. */
   readonly room?: string;
   /** Whether the value is simulated rather than measured. */

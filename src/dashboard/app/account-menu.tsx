@@ -4,7 +4,7 @@
 import { PAGE_OPTIONS } from "../browser/preferences.ts";
 import { useIsPhone } from "../browser/screen-size.ts";
 import { askToSignIn } from "../connection/credential.ts";
-import { signOut } from "../connection/session.ts";
+import { signOut } from "../connection/sign-out.ts";
 import { useUser } from "../connection/user.ts";
 import { RadioButtons } from "../parts/controls.tsx";
 import { Icon } from "../parts/icon.tsx";

@@ -10,6 +10,8 @@ import { applySettings, loadChoices, saveChoices, settingsWith } from "../browse
 import { type PageRoute, useRoute } from "../browser/route.ts";
 import { useShared } from "../browser/shared.ts";
 import { followCertificate } from "../connection/certificate-change.ts";
+import { signOutCount } from "../connection/credential.ts";
+import { followEdit } from "../connection/follow-edits.ts";
 import { LiveClient, type LiveConnection, type LiveListener } from "../connection/live.ts";
 import { HomeWatch } from "../connection/new-home.ts";
 import {
@@ -32,6 +34,7 @@ import { onShownRooms, shownRooms } from "../rooms/shown-rooms.ts";
 import { Search } from "../search/search.tsx";
 import { useLanguage } from "../texts/load-language.ts";
 import { createLocale, LocaleContext, useLocale } from "../texts/locale.ts";
+import { UnsavedTargets } from "../thermostats/unsaved-targets.tsx";
 import { ConnectionNotice, Header } from "./header.tsx";
 import { AutomaticReload, ReloadOffer } from "./reloading.tsx";
 import { TimeZoneNote } from "./time-zone-note.tsx";
@@ -145,6 +148,7 @@ export function App() {
       </ProblemsContext.Provider>
       {FullScreenView === undefined && !isAccessDenied && mayHavePeople && <StayRegistered />}
       <AccessOverlays />
+      <UnsavedTargets />
       {move && FullScreenView === undefined && <MoveNotice wasSignedIn={move.wasSignedIn} />}
       {isFullScreen ? <AutomaticReload /> : <ReloadOffer />}
       <p class="visually-hidden" aria-live="polite">
@@ -257,6 +261,13 @@ function useOffice() {
   // Connect before the empty page is painted, so that the Pi can respond in the meantime.
   useLayoutEffect(() => {
     let latest: LiveOffice | undefined;
+    // After a sign-out, the data is hidden until a new socket sends what a visitor may see.
+    let isWithheld = false;
+    signOutCount.listen(() => {
+      isWithheld = true;
+      setOffice(undefined);
+    });
+
     const homeWatch = new HomeWatch();
     const listener: LiveListener = {
       connection: (next) => {
@@ -276,14 +287,17 @@ function useOffice() {
         if (next.nodes !== latest?.nodes) noteOnlinePis(next);
         // A snapshot is the first message of each new connection.
         if (message.type === "snapshot") {
+          isWithheld = false;
           void refreshUser();
           reloadAfterReconnect();
+        } else if (message.edits !== undefined) {
+          followEdit();
         }
 
         const newEvents = nodeEvents(latest, next);
         if (newEvents.length > 0) setEvents(newEvents);
         latest = next;
-        setOffice(next);
+        if (!isWithheld) setOffice(next);
         homeWatch.follow(next);
         followCertificate(next);
       },

@@ -9,7 +9,7 @@ import type { HostDocument, ReporterDocument, SubnetDocument } from "#office/net
 import type { MeshDocument, NodeDocument } from "#office/nodes/schemas";
 import type { PersonDocument } from "#office/people/schemas";
 import type { RoomDocument } from "#office/rooms/schemas";
-import type { SelfDocument } from "#office/status/schemas";
+import type { EditsDocument, SelfDocument } from "#office/status/schemas";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
 
 /** The item type of each live list that the dashboard uses. */
@@ -30,6 +30,8 @@ export interface Items {
 type Lists = { readonly [List in keyof Items]: readonly Items[List][] } & {
   readonly mesh: MeshDocument;
   readonly self: SelfDocument;
+  /** A Pi with version 0.9.0 doesn't send this. */
+  readonly edits?: EditsDocument;
 };
 
 /** The first message on a new socket, which contains all data. */

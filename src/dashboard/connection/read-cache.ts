@@ -1,5 +1,5 @@
-// The cache behind `useRead`, and the events that make its data outdated: a write, a new connection
-// and a change of the credential.
+// The cache behind `useRead`, and the events that make its data outdated: a write, another
+// person's edit, a new connection and a change of the credential.
 
 import { type Query, QueryClient } from "@tanstack/query-core";
 import { credential } from "./credential.ts";
@@ -13,7 +13,7 @@ export const readCache = new QueryClient();
 // This reloads the data when the user returns to the tab.
 readCache.mount();
 
-writeCount.listen(() => reloadWhere((query) => !isHistory(query)));
+writeCount.listen(reloadCurrentData);
 
 let previousCredential = credential.value;
 credential.listen((next) => {
@@ -26,6 +26,11 @@ credential.listen((next) => {
   readCache.removeQueries({ predicate: (query) => query.getObserversCount() === 0 });
   previousCredential = next;
 });
+
+/** Reloads all reads, except charts and reports. */
+export function reloadCurrentData(): void {
+  reloadWhere((query) => !isHistory(query));
+}
 
 /** Reloads all charts and reports. Call it after changing past readings. */
 export function reloadHistory(): void {
@@ -62,6 +67,10 @@ function reloadWhere(predicate: (query: Query) => boolean): void {
   void readCache.invalidateQueries({ predicate });
 }
 
+export function isHistoryPath(path: string): boolean {
+  return HISTORY_PATH.test(path);
+}
+
 function isHistory({ queryKey: [path] }: Query): boolean {
-  return HISTORY_PATH.test(String(path));
+  return isHistoryPath(String(path));
 }

@@ -28,8 +28,12 @@ export const NOT_ALLOWED = 403;
 export const CONFLICT = 409;
 export const CHANGED_MEANWHILE = 412;
 const UNPROCESSABLE = 422;
+const TOO_MANY_REQUESTS = 429;
+const FIRST_SERVER_ERROR = 500;
 /** How long to wait for the page's own origin. A running Pi responds well within this time. */
 const OWN_ADDRESS_MS_MAX = 4_000;
+/** Browsers refuse large requests that may outlive their page. */
+const KEEPALIVE_LENGTH_MAX = 1_000;
 
 type Method = "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
 
@@ -114,6 +118,11 @@ async function sendAsUserOrVisitor<T>(
 /** Whether a request was refused because of who sent it. */
 export function lacksPermission({ status }: FailedRequest): boolean {
   return status === UNAUTHORIZED || status === NOT_ALLOWED;
+}
+
+/** Whether the same request may succeed later. */
+export function isTemporary({ status }: FailedRequest): boolean {
+  return status === NO_ANSWER || status === TOO_MANY_REQUESTS || status >= FIRST_SERVER_ERROR;
 }
 
 /** Whether the Pi refused a secret because it can't tell that the connection is encrypted. */
@@ -206,7 +215,11 @@ export function fetchAs(
   if (token !== undefined) headers.set("authorization", `Bearer ${token}`);
 
   const text = body === undefined ? null : JSON.stringify(body);
-  return piFetch(origin + path, { method, headers, body: text, ...(signal && { signal }) });
+  // A hidden page may be closing, which would cancel an ordinary request.
+  const isSmallWrite = method !== "GET" && (text ?? "").length <= KEEPALIVE_LENGTH_MAX;
+  const keepalive = isSmallWrite && document.visibilityState === "hidden";
+  const request = { method, headers, body: text, keepalive };
+  return piFetch(origin + path, { ...request, ...(signal && { signal }) });
 }
 
 /**

@@ -86,10 +86,13 @@ export function mayReceiveSecrets(origin: string): boolean {
   return isAsPrivateAs(origin, location) && wasOnline(origin);
 }
 
-/** Fetches the ID of the office at an origin, without a token. Undefined if no Pi responds. */
-export function officeAt(origin: string): Promise<string | undefined> {
+/**
+ * Fetches the ID of the office at an origin, without a token. Undefined if no Pi responds. The
+ * answer then stays in the cache for at least `cachedForMs`.
+ */
+export function officeAt(origin: string, cachedForMs = 0): Promise<string | undefined> {
   const known = offices.get(origin);
-  if (known && Date.now() - known.askedMs < OFFICE_KNOWN_MS) return known.office;
+  if (known && Date.now() + cachedForMs - known.askedMs < OFFICE_KNOWN_MS) return known.office;
 
   const office = piFetch(origin + ACCESS_PATH)
     .then((reply): Promise<Partial<AccessDocument>> => reply.json())

@@ -1,24 +1,20 @@
-// Starts and ends an administrator's session. These requests carry a password or a token, so they
+// Starts and renews an administrator's session. These requests carry a password or a token, so they
 // use `fetchIfTrusted`, which first checks that the Pi belongs to the expected office.
 
 import type { NewSessionDocument } from "#office/access/schemas";
-import { credential, forgetCredential, keepCredential, type StoredToken } from "./credential.ts";
+import { keepCredential, type StoredToken } from "./credential.ts";
 import {
   fetchAs,
   fetchIfTrusted,
-  NO_ANSWER,
   type RequestOptions,
   resultOf,
   type WriteResult,
   whileRenewing,
 } from "./requests.ts";
 import { askedOrigin } from "./serving-pi.ts";
-import { RETRY_MS } from "./user.ts";
 
 /** A Pi can delay a sign-in by up to 40 seconds in order to slow down password guessing. */
 const ANSWER_MS_MAX = 60_000;
-/** Enough attempts to give the dashboard time to fail over to another Pi. */
-const SIGN_OUT_ATTEMPTS = 10;
 
 interface Account {
   readonly name: string;
@@ -72,21 +68,6 @@ export function changeOwnPassword(
     await keepSession(session, reply);
     return changed;
   });
-}
-
-/** Deletes the session from this browser at once, and then ends it on the Pis. */
-export async function signOut(): Promise<void> {
-  const session = credential.value;
-  if (session?.kind !== "session") return;
-
-  forgetCredential(session);
-  for (let attempt = 0; attempt < SIGN_OUT_ATTEMPTS; attempt++) {
-    const request = fetchIfTrusted(session, "/v1/sessions/current", { method: "DELETE" });
-    const result = await resultOf(request);
-    if (result.ok || result.status !== NO_ANSWER) return;
-
-    await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
-  }
 }
 
 function startSession(

@@ -15,6 +15,8 @@ export function usePicture(path: string | undefined): Read<string> {
   const needsToken = user?.visitor.role === "none";
   const read = useRead(path ?? "", {
     isPaused: path === undefined || !needsToken,
+    // A new picture gets a new path.
+    everyMs: () => undefined,
     load: (signal) => loadDataUrl(apiFetch(path ?? "", { signal })),
   });
 

@@ -3,16 +3,18 @@
 
 import { QueryObserver, type QueryObserverOptions } from "@tanstack/query-core";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import { isIncomplete, readCache } from "./read-cache.ts";
+import { isHistoryPath, isIncomplete, readCache } from "./read-cache.ts";
 import {
   apiFetch,
   type FailedRequest,
+  isTemporary,
   lacksPermission,
-  NO_ANSWER,
   resultOf,
   type WriteResult,
 } from "./requests.ts";
 
+/** Edits reload a read at once. This interval is for other changes, such as a code that expires. */
+const DEFAULT_POLL_MS = 30_000;
 /** A temporary failure is retried this many times before the user is told about it. */
 const RETRIES = 2;
 const FIRST_RETRY_MS = 500;
@@ -20,8 +22,6 @@ const FIRST_RETRY_MS = 500;
 const RECOVERY_MS = 30_000;
 /** Without a time limit, a request that hangs would prevent all later ones for the same path. */
 const ANSWER_MS_MAX = 60_000;
-const TOO_MANY_REQUESTS = 429;
-const FIRST_SERVER_ERROR = 500;
 
 /** The state of a read. It is loading while it has neither data nor a failure. */
 export interface Read<T> {
@@ -39,7 +39,10 @@ export interface Read<T> {
 }
 
 interface ReadOptions<T> {
-  /** The polling interval, which may depend on the latest answer. Undefined means no polling. */
+  /**
+   * The polling interval, which may depend on the latest answer. A function returns undefined to
+   * stop the polling. The default is `DEFAULT_POLL_MS`, or no polling for charts and reports.
+   */
   readonly everyMs?: number | ((data: T) => number | undefined);
   /** Sends no requests while this is true. */
   readonly isPaused?: boolean;
@@ -102,7 +105,8 @@ function describeQuery<T>(
   path: string,
   options: ReadOptions<T>,
 ): QueryObserverOptions<Answer<T>, FailedRequest> {
-  const { everyMs, isPaused, keepsPrevious, keptMs = 0 } = options;
+  const { isPaused, keepsPrevious, keptMs = 0 } = options;
+  const { everyMs = isHistoryPath(path) ? undefined : DEFAULT_POLL_MS } = options;
   const { load = (signal) => resultOf<T>(apiFetch(path, { signal })) } = options;
   const findInterval = (answer: Answer<T> | undefined) => {
     const usualMs = typeof everyMs === "function" ? answer && everyMs(answer.document) : everyMs;
@@ -151,8 +155,4 @@ function adjustInterval(everyMs: number | undefined, failure: FailedRequest | nu
   if (failure && isTemporary(failure)) return Math.min(everyMs ?? RECOVERY_MS, RECOVERY_MS);
 
   return everyMs ?? false;
-}
-
-function isTemporary({ status }: FailedRequest): boolean {
-  return status === NO_ANSWER || status === TOO_MANY_REQUESTS || status >= FIRST_SERVER_ERROR;
 }

@@ -6,7 +6,7 @@ import { reachesPlace } from "#office/settings/shared/token-place";
 import { Shared, useShared } from "../browser/shared.ts";
 import { readStored, store } from "../browser/storage.ts";
 import { placeOfRoom } from "../texts/format.ts";
-import { credential } from "./credential.ts";
+import { credential, signOutCount } from "./credential.ts";
 import { documentOf, fetchDocument } from "./requests.ts";
 import { ACCESS_PATH, piFetch } from "./serving-pi.ts";
 
@@ -27,6 +27,8 @@ export const RETRY_MS = 2_000;
 const FIRST_STEPS_STORAGE = "watercooler.first-steps";
 
 const current = new Shared<User | undefined>(undefined);
+/** The user as this browser would be without any credential. */
+let visitorUser: User | undefined;
 let latestAttempt = 0;
 
 /** Whether to show the getting-started checklist. It stays until it is completed or hidden. */
@@ -48,11 +50,13 @@ export async function refreshUser(): Promise<void> {
   ]);
   if (attempt !== latestAttempt) return;
 
+  if (visitorAccess) visitorUser = { ...visitorAccess, visitor: visitorAccess.you };
   if (visitorAccess && access) current.set({ ...access, visitor: visitorAccess.you });
   else setTimeout(() => attempt === latestAttempt && refreshUser(), RETRY_MS);
 }
 
 credential.listen(refreshUser);
+signOutCount.listen(() => current.set(visitorUser));
 document.addEventListener("visibilitychange", () => {
   if (document.visibilityState === "visible") void refreshUser();
 });

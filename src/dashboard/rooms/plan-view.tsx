@@ -6,13 +6,13 @@ import "./plan.css";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { ComfortSettings } from "#config/shared/comfort-range";
 import type { PlanDocument, PlanPlace, RoomDocument } from "#office/rooms/schemas";
-import { PICTURE_BYTES_MAX, PICTURES_MAX } from "#office/rooms/shared/plan-limits";
 import type { SettingsDocument } from "#office/settings/schemas";
 import { roomHref } from "../browser/route.ts";
+import { askToSignIn, isSignedIn } from "../connection/credential.ts";
 import { ReadFailure, ReadStatus } from "../connection/read-status.tsx";
-import { errorText, send } from "../connection/requests.ts";
 import { usePicture } from "../connection/use-picture.ts";
 import { useRead } from "../connection/use-read.ts";
+import { may, useUser } from "../connection/user.ts";
 import type { Floor } from "../floors/floors.tsx";
 import { findShade, sideOf, type ValueRange } from "../parts/colour-scale.ts";
 import { SmallButton } from "../parts/controls.tsx";
@@ -29,19 +29,9 @@ import {
 import { roomName } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { findOfficeRange, findTemperatureRange } from "./comfort-range.ts";
+import { type Movable, useMovedRooms, useMoveHandlers } from "./plan-moves.ts";
+import { PictureButtons } from "./plan-picture.tsx";
 import { currentTemperature, PresenceTag } from "./room-card.tsx";
-
-/** How often to reload the plan, because other people may be editing it too. */
-const REFRESH_MS = 10_000;
-const CONFLICT = 409;
-
-/** How far an arrow key moves a room, as a share of the plan's size. */
-const KEY_STEP = 0.02;
-/** How far a room stays from the edges, as a share of the plan's size. */
-const EDGE_MARGIN = 0.02;
-/** An uploaded picture is scaled to each of these widths in turn, until it is small enough. */
-const WIDTHS_PX = [1_600, 1_200, 800, 500] as const;
-const PICTURE_QUALITY = 0.8;
 
 /** The plan's aspect ratio until its picture has loaded. */
 const DEFAULT_RATIO = 1.8;
@@ -60,7 +50,7 @@ interface PlanViewProps {
 
 /** The plans of the floors, one below the other. */
 export function PlanView({ floors, shown }: PlanViewProps) {
-  const read = useRead<PlanDocument>("/v1/plan", { everyMs: REFRESH_MS });
+  const read = useRead<PlanDocument>("/v1/plan");
   const { data: plan, reload } = read;
   const settings = useRead<SettingsDocument>("/v1/settings");
   const comfort = settings.data && findOfficeRange(settings.data);
@@ -98,11 +88,12 @@ function FloorPlan(props: FloorPlanProps) {
   const { shown, plan, comfort, refresh } = props;
   const { key: floor, title, rooms } = props.floor;
   const t = useTexts("common");
-  /** The positions of the rooms that are being dragged or saved. They override the stored ones. */
-  const [moved, setMoved] = useState<Readonly<Record<string, PlanPlace>>>({});
-  const [mode, setMode] = useState<PlanMode>("view");
+  const mayEdit = may(useUser(), "administer");
+  const [wantedMode, setWantedMode] = useState<PlanMode>("view");
+  const mode = mayEdit ? wantedMode : "view";
   const [ratio, setRatio] = useState(DEFAULT_RATIO);
   const [error, setError] = useState("");
+  const { moved, move, drop } = useMovedRooms(refresh, setError);
   const planElement = useRef<HTMLDivElement>(null);
   const shownPicture = plan.pictures.find((picture) => picture.floor === floor);
   const pictureRead = usePicture(shownPicture && `/v1/plan/pictures/${shownPicture.id}`);
@@ -119,25 +110,12 @@ function FloorPlan(props: FloorPlanProps) {
 
   useSpreadLabels(planElement, mode);
 
-  const savePosition = async (room: string, position: PlanPlace) => {
-    setMoved((before) => ({ ...before, [room]: position }));
-    const result = await send("PUT", `/v1/plan/places/${room}`, position);
-    if (!result.ok) setError(errorText(result, t));
-    await refresh();
-    setMoved(({ [room]: _, ...rest }) => rest);
-  };
+  const toggleMode = async () => {
+    setError("");
+    if (mode === "edit") return setWantedMode("view");
 
-  const uploadPicture = async (file: File | undefined) => {
-    if (file === undefined) return;
-
-    const picture = await preparePicture(file);
-    if (picture === undefined) return setError(t("badPicture"));
-
-    const data = btoa(String.fromCharCode(...new Uint8Array(await picture.arrayBuffer())));
-    const result = await send("POST", "/v1/plan/pictures", { floor, type: picture.type, data });
-    if (result.ok) setError("");
-    else if (result.status === CONFLICT) setError(t("tooManyPictures", { max: PICTURES_MAX }));
-    else setError(errorText(result, t));
+    if (!mayEdit && !isSignedIn()) await askToSignIn();
+    if (mayEdit || isSignedIn()) setWantedMode("edit");
   };
 
   return (
@@ -146,17 +124,9 @@ function FloorPlan(props: FloorPlanProps) {
         <h3>{title || t("floorPlan")}</h3>
         {ranges && <ScaleLegend kind="temperature" ranges={ranges} />}
         {mode === "edit" && (
-          <label class="file-button small">
-            {t("choosePicture")}
-            <input
-              type="file"
-              class="visually-hidden"
-              accept="image/svg+xml,image/png,image/webp,image/jpeg"
-              onChange={(event) => void uploadPicture(event.currentTarget.files?.[0])}
-            />
-          </label>
+          <PictureButtons floor={floor} pictureId={shownPicture?.id} setError={setError} />
         )}
-        <SmallButton onClick={() => setMode(mode === "edit" ? "view" : "edit")}>
+        <SmallButton onClick={toggleMode}>
           {mode === "edit" ? t("done") : t("editPlan")}
         </SmallButton>
       </div>
@@ -193,11 +163,8 @@ function FloorPlan(props: FloorPlanProps) {
                     moved[room.room] ?? plan.places[room.room] ?? gridPlace(index, rooms.length)
                   }
                   mode={mode}
-                  planBox={() => planElement.current?.getBoundingClientRect()}
-                  onMove={(position) =>
-                    setMoved((before) => ({ ...before, [room.room]: position }))
-                  }
-                  onDrop={(position) => void savePosition(room.room, position)}
+                  onMove={(position) => move(room.room, position)}
+                  onDrop={(position) => drop(room.room, position)}
                 />
               ),
           )}
@@ -279,23 +246,12 @@ function spreadLabels(plan: HTMLElement, mode: PlanMode): void {
   }
 }
 
-interface PinProps {
+interface PinProps extends Movable {
   readonly room: RoomDocument;
   /** The room's comfortable temperatures. */
   readonly range: ValueRange | undefined;
-  readonly position: PlanPlace;
   readonly mode: PlanMode;
-  planBox(): DOMRect | undefined;
-  onMove(position: PlanPlace): void;
-  onDrop(position: PlanPlace): void;
 }
-
-const ARROW_KEYS: Readonly<Record<string, PlanPlace>> = {
-  ArrowLeft: { x: -KEY_STEP, y: 0 },
-  ArrowRight: { x: KEY_STEP, y: 0 },
-  ArrowUp: { x: 0, y: -KEY_STEP },
-  ArrowDown: { x: 0, y: KEY_STEP },
-};
 
 /**
  * Returns a short category for a room's worst problem, because a pin only has space for two words.
@@ -318,19 +274,11 @@ function classifyTrouble(room: RoomDocument, problems: ProblemList) {
 }
 
 /** A room on the plan. It is a link, or in edit mode a button that can be moved. */
-function Pin({ room, range, position, mode, planBox, onMove, onDrop }: PinProps) {
+function Pin({ room, range, position, mode, onMove, onDrop }: PinProps) {
+  const moveHandlers = useMoveHandlers({ position, onMove, onDrop });
   const { t, format } = useLocale();
   const { temperature } = room.readings;
   const trouble = classifyTrouble(room, useProblems().inRoom(room.room));
-
-  const reportPosition = (event: PointerEvent, report: (position: PlanPlace) => void) => {
-    const box = planBox();
-    if (box === undefined) return;
-
-    const x = (event.clientX - box.left) / box.width;
-    const y = (event.clientY - box.top) / box.height;
-    report(clamp({ x, y }));
-  };
 
   // A stale temperature has no colour, so that it doesn't look current.
   const degC = temperature?.stale ? undefined : temperature?.value;
@@ -371,17 +319,7 @@ function Pin({ room, range, position, mode, planBox, onMove, onDrop }: PinProps)
       class={className}
       style={style}
       title={t("moveRoom", { room: roomName(room.room) })}
-      onPointerDown={(event) => event.currentTarget.setPointerCapture(event.pointerId)}
-      onPointerMove={(event) => {
-        if (event.currentTarget.hasPointerCapture(event.pointerId)) reportPosition(event, onMove);
-      }}
-      onPointerUp={(event) => reportPosition(event, onDrop)}
-      onKeyDown={(event) => {
-        const step = ARROW_KEYS[event.key];
-        if (step === undefined) return;
-        event.preventDefault();
-        onDrop(clamp({ x: position.x + step.x, y: position.y + step.y }));
-      }}
+      {...moveHandlers}
     >
       {text}
     </button>
@@ -396,53 +334,4 @@ function gridPlace(index: number, count: number): PlanPlace {
   const columns = Math.ceil(Math.sqrt(count));
   const rows = Math.ceil(count / columns);
   return { x: ((index % columns) + 0.5) / columns, y: (Math.floor(index / columns) + 0.5) / rows };
-}
-
-/** Keeps a position inside the plan. */
-function clamp({ x, y }: PlanPlace): PlanPlace {
-  const inside = (share: number) => Math.min(1 - EDGE_MARGIN, Math.max(EDGE_MARGIN, share));
-  return { x: inside(x), y: inside(y) };
-}
-
-/**
- * Prepares a picture for upload. An SVG is left unchanged, and other pictures are scaled down and
- * compressed. Returns undefined if that fails, or if the result is too large.
- */
-async function preparePicture(file: File): Promise<Blob | undefined> {
-  if (file.type === "image/svg+xml") return file.size > PICTURE_BYTES_MAX ? undefined : file;
-
-  const bitmap = await createImageBitmap(file).catch(() => undefined);
-  if (bitmap === undefined) return undefined;
-
-  for (const width of WIDTHS_PX) {
-    const blob = await compress(resize(bitmap, Math.min(width, bitmap.width)));
-    if (blob !== null && blob.size <= PICTURE_BYTES_MAX) return blob;
-  }
-  return undefined;
-}
-
-function resize(bitmap: ImageBitmap, width: number): HTMLCanvasElement {
-  const canvas = document.createElement("canvas");
-  canvas.width = width;
-  canvas.height = Math.round((bitmap.height * width) / bitmap.width);
-  canvas.getContext("2d")?.drawImage(bitmap, 0, 0, canvas.width, canvas.height);
-  return canvas;
-}
-
-/** Encodes a picture as WebP, or as JPEG in browsers that can't write WebP, such as Safari. */
-async function compress(canvas: HTMLCanvasElement): Promise<Blob | null> {
-  const encode = (type: string) =>
-    new Promise<Blob | null>((resolve) => canvas.toBlob(resolve, type, PICTURE_QUALITY));
-
-  const webp = await encode("image/webp");
-  if (webp?.type === "image/webp") return webp;
-
-  const context = canvas.getContext("2d");
-  if (context === null) return null;
-
-  // Without a background, the transparent parts would become black in a JPEG.
-  context.globalCompositeOperation = "destination-over";
-  context.fillStyle = "white";
-  context.fillRect(0, 0, canvas.width, canvas.height);
-  return encode("image/jpeg");
 }

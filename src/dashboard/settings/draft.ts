@@ -3,6 +3,7 @@
 
 import type { Values } from "#base/settings/values";
 import { Shared } from "../browser/shared.ts";
+import { signOutCount } from "../connection/credential.ts";
 
 /** The settings before the user's changes (`base`) and after them (`values`). */
 export interface SettingsDraft {
@@ -14,6 +15,9 @@ export interface SettingsDraft {
 
 /** The current draft, or undefined if there are no unsaved changes. */
 export const settingsDraft = new Shared<SettingsDraft | undefined>(undefined);
+
+// A draft can hold settings that only administrators may read.
+signOutCount.listen(() => settingsDraft.set(undefined));
 
 window.addEventListener("beforeunload", (event) => {
   if (settingsDraft.value === undefined) return;

@@ -2,26 +2,32 @@
 // changed the target, and offers to undo that change.
 
 import type { TFunction } from "i18next";
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useEffect } from "preact/hooks";
 import { isUnnamedAdministrator } from "#office/network/shared/unnamed-authors";
 import type { AnyTargetDocument, RoomDocument } from "#office/rooms/schemas";
 import { VISITOR_TARGETS } from "#office/settings/shared/visitor-targets";
 import { nodeNowMs } from "../browser/node-clock.ts";
+import { useShared } from "../browser/shared.ts";
 import { useTimedText } from "../browser/timers.ts";
-import { errorText, send, type WriteResult } from "../connection/requests.ts";
+import { errorText } from "../connection/requests.ts";
 import { may, useUser } from "../connection/user.ts";
 import { CardError, SecondaryButton, SmallButton } from "../parts/controls.tsx";
 import { whoSet } from "../texts/authors.ts";
 import type { LocaleFormat } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
+import {
+  addControl,
+  chooseTarget,
+  forgetChange,
+  saveTarget,
+  targetChanges,
+} from "./target-changes.ts";
 
 /**
  * The change per button press. It's large enough for people to feel and for a valve to maintain.
  */
 const STEP_C = 0.5;
 const STEP_F = 1;
-/** The new target is sent when no button was pressed for this long. */
-const SEND_DELAY_MS = 700;
 /** A room counts as on target within this difference, which is a thermostat's usual dead band. */
 const ON_TARGET_C_MAX = 0.5;
 const TARGET_C_MIN = 5;
@@ -70,18 +76,11 @@ export function useRecentUndo(target: AnyTargetDocument | undefined): number | n
 export function Target({ room, target, temperature, scheduled, comfort, undo, action }: Props) {
   const { t, format, settings } = useLocale();
   const user = useUser();
-  // The target that the user has chosen in °C, until the Pi confirms it.
-  const [edited, setEdited] = useState<number | undefined>(undefined);
-  const [error, setError] = useState("");
-  const timer = useRef<number | undefined>(undefined);
-  useEffect(() => () => clearTimeout(timer.current), []);
-
   const stored = typeof target?.value === "number" ? target.value : undefined;
-  useEffect(() => {
-    // Keep the edited value while presses are unsent, so that an earlier response can't undo them.
-    if (timer.current === undefined) setEdited(undefined);
-  }, [stored]);
+  const { edited, failure, dismiss } = useTargetChange(room, stored);
   const shownC = edited ?? stored ?? scheduled;
+  // After "Save as comfort temperature", the earlier target is the one that still applies.
+  const undoC = undo === (stored ?? scheduled) ? undefined : undo;
 
   // `steps` is 1 for "+", -1 for "−", and 0 for the button that sets a first target.
   const press = (steps: number) => {
@@ -106,27 +105,14 @@ export function Target({ room, target, temperature, scheduled, comfort, undo, ac
       Math.max(min, jumpsToComfort ? comfort : format.toCelsius(steppedInUserUnit)),
     );
 
-    setEdited(next);
-    setError("");
-    clearTimeout(timer.current);
-    timer.current = window.setTimeout(() => {
-      timer.current = undefined;
-      void save(next);
-    }, SEND_DELAY_MS);
-  };
-
-  const save = async (value: number | null) => {
-    const result = await saveTarget(room, value);
-    // Saving the same value again doesn't change `stored`, so the pending state has to end here.
-    if (!result.ok || (value === stored && !timer.current)) setEdited(undefined);
-    if (!result.ok) setError(errorText(result, t));
+    chooseTarget(room, next);
   };
 
   // Show the buttons until we know who the user is, because most people may use them.
   const isReadOnly = user !== undefined && !may(user, "use", room);
   if (isReadOnly && shownC === undefined) return null;
 
-  const undoButton = target && undo !== undefined && !isReadOnly && edited === undefined && (
+  const undoButton = target && undoC !== undefined && !isReadOnly && edited === undefined && (
     <>
       {!isUnnamedAdministrator(target.who) && (
         <>
@@ -136,11 +122,11 @@ export function Target({ room, target, temperature, scheduled, comfort, undo, ac
       )}
       <SmallButton
         aria-label={
-          undo === null ? t("removeTarget") : t("undoTarget", { value: format.temperature(undo) })
+          undoC === null ? t("removeTarget") : t("undoTarget", { value: format.temperature(undoC) })
         }
-        onClick={() => void save(undo)}
+        onClick={() => void saveTarget(room, undoC)}
       >
-        {undo === null ? t("undo") : t("backTo", { value: format.temperature(undo) })}
+        {undoC === null ? t("undo") : t("backTo", { value: format.temperature(undoC) })}
       </SmallButton>
     </>
   );
@@ -173,21 +159,32 @@ export function Target({ room, target, temperature, scheduled, comfort, undo, ac
           </span>
           <span class="target-state">
             {undoButton}
-            {undo === undefined && temperature !== undefined && (
+            {undoC === undefined && temperature !== undefined && (
               <Difference temperature={temperature} target={shownC} action={action} />
             )}
           </span>
         </>
       )}
-      <CardError text={error} close={() => setError("")} />
+      <CardError text={failure ? errorText(failure, t) : ""} close={dismiss} />
     </div>
   );
 }
 
-/** Sets a room's target temperature in °C. Null removes it. */
-function saveTarget(room: string, value: number | null): Promise<WriteResult> {
-  const path = `/v1/targets/${room}/temperature`;
-  return value === null ? send("DELETE", path) : send("PUT", path, { value });
+/**
+ * Returns the target that the user has chosen in °C, until the Pi confirms it, or else the reason
+ * why it wasn't saved. `stored` is the target in the live data.
+ */
+function useTargetChange(room: string, stored: number | undefined) {
+  const change = useShared(targetChanges).get(room);
+  const dismiss = () => change && forgetChange(room, change);
+  useEffect(() => {
+    if (change?.state === "saved" && change.value === (stored ?? null)) dismiss();
+  }, [change, stored]);
+
+  useEffect(() => addControl(room), [room]);
+
+  if (change?.state === "failed") return { failure: change.failure, dismiss };
+  return { edited: change?.value ?? undefined, dismiss };
 }
 
 interface ActionsProps {
@@ -203,41 +200,31 @@ interface ActionsProps {
 /** Shows who set the target, with buttons to undo that change or to remove the target. */
 export function TargetActions({ room, target, dial }: ActionsProps) {
   const { t, format } = useLocale();
-  const [error, setError] = useState("");
   const { undo } = target;
   const conflictNote = concurrentText(target, t, format);
-  const save = async (value: number | null) => {
-    const result = await saveTarget(room, value);
-    setError(result.ok ? "" : errorText(result, t));
-  };
   return (
-    <>
-      <p class="target-actions">
-        <span class="muted">
-          {t(target.value === null && !dial ? "removedBy" : "setBy", {
-            who: whoSet(target, t),
-          })}
-        </span>
-        {conflictNote !== "" && <span class="note poor">{conflictNote}</span>}
-        {may(useUser(), "use", room) && (
-          <>
-            {typeof undo === "number" && undo !== (dial ?? target.value) && (
-              <SmallButton onClick={() => void save(undo)}>
-                {t("undoTarget", { value: format.temperature(undo) })}
-              </SmallButton>
-            )}
-            {target.value !== null && !dial && (
-              <SmallButton onClick={() => void save(null)}>{t("removeTarget")}</SmallButton>
-            )}
-          </>
-        )}
-      </p>
-      {error !== "" && (
-        <p class="target-error" role="alert">
-          {error}
-        </p>
+    <p class="target-actions">
+      <span class="muted">
+        {t(target.value === null && !dial ? "removedBy" : "setBy", {
+          who: whoSet(target, t),
+        })}
+      </span>
+      {conflictNote !== "" && <span class="note poor">{conflictNote}</span>}
+      {may(useUser(), "use", room) && (
+        <>
+          {typeof undo === "number" && undo !== (dial ?? target.value) && (
+            <SmallButton onClick={() => void saveTarget(room, undo)}>
+              {t("undoTarget", { value: format.temperature(undo) })}
+            </SmallButton>
+          )}
+          {target.value !== null && !dial && (
+            <SmallButton onClick={() => void saveTarget(room, null)}>
+              {t("removeTarget")}
+            </SmallButton>
+          )}
+        </>
       )}
-    </>
+    </p>
   );
 }
 

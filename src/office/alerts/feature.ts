@@ -8,9 +8,11 @@
 // When a Pi dies, that raises an alert. The alerts that its sensors raised keep firing, and the
 // history that it recorded stays on the other Pis.
 
+import { isAlarmKind } from "#base/readings/kind";
 import type { Feature } from "#feature/feature";
 import { liveList } from "#feature/live-list";
 import { records } from "#feature/reference";
+import { readingsIn } from "../devices/stored-readings.ts";
 import { Alerts } from "./office-alerts.ts";
 import { alertOperations } from "./operations.ts";
 import * as schemas from "./schemas.ts";
@@ -34,6 +36,8 @@ export const alertsFeature: Feature<Alerts> = {
       // left out, because it changes too often, and each computation checks every device. A refresh
       // every few seconds picks up those changes instead.
       changesWith: ["nodes", "actuators", "bookings"],
+      // A leak is the exception, because a card must never say "Wet" below "No alerts".
+      isChangedBy: (entry) => readingsIn(entry).some(({ kind }) => isAlarmKind(kind)),
     }),
   ],
   create: (context) => context.run(new Alerts(context)),

@@ -112,6 +112,7 @@ function validateSample(sensor: string, sample: SampleRecord): StoredSample {
       generation: reading.generation,
       versions: reading.versions?.list,
       ownTimeMs: reading.ownTimeMs,
+      uncorrected: reading.uncorrected,
       sensor,
       kind,
       key,
@@ -146,6 +147,7 @@ export function storedReading(
     settingsHash: reading.settingsHash,
     generation: findGeneration(replica, sensor, kind),
     ownTimeMs: isAlarmKind(kind) ? reading.ownTimeMs : undefined,
+    uncorrected: reading.uncorrected,
     // A filter can hold a reading back until it is already overdue.
     overdueMs: overdueMs === Infinity ? undefined : overdueMs && Math.max(0, overdueMs),
   };

@@ -106,7 +106,7 @@ export async function serveOffice(context: TestContext, state: OfficeState) {
       route.fulfill({ json: discoveredDevices(lab, names) }),
     );
   };
-  return { origin: `http://127.0.0.1:${port}`, prepare };
+  return { origin: `http://127.0.0.1:${port}`, prepare, pi: lab };
 }
 
 /** The lab has a thermostat, the reception a target and a lamp, the meeting room only sensors. */

@@ -22,8 +22,11 @@ export const calibrate: CreateStage = (channel, next) => {
 
     reportedValue = addOffset(channel, last.reading.value);
     const ageMs = Math.round(channel.nowMs() - last.measuredMs);
+    const calibration = offsetOf(channel) !== 0 && {
+      uncorrected: findUncorrected(channel, last.reading.value),
+    };
     // We use `Object.assign`, because a spread that adds a field is slow in Node 20.
-    next(Object.assign({}, last.reading, { value: reportedValue, ageMs }));
+    next(Object.assign({}, last.reading, { value: reportedValue, ageMs }, calibration));
   };
 
   return {
@@ -48,11 +51,15 @@ export const calibrate: CreateStage = (channel, next) => {
 /** Adds the offset, and clamps the result to the kind's range, so that 99% plus 3 gives 100%. */
 function addOffset(channel: Channel, filtered: number): number {
   const { min, max } = propertiesOf(channel.kind);
-  const value = channel.kind === "humidity" ? convertHumidity(channel, filtered) : filtered;
-  const sum = rounded(value + offsetOf(channel), DECIMALS);
+  const sum = rounded(findUncorrected(channel, filtered) + offsetOf(channel), DECIMALS);
 
   // `|| 0` turns -0 into 0.
   return Math.min(max, Math.max(min, sum)) || 0;
+}
+
+/** Returns the value to which a channel's own offset is added. */
+function findUncorrected(channel: Channel, filtered: number): number {
+  return channel.kind === "humidity" ? convertHumidity(channel, filtered) : filtered;
 }
 
 /**

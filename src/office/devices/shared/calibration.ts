@@ -17,14 +17,21 @@ export function withChannel(settings: DeviceSettings, kind: string, name: string
   return { ...settings, channels, ...(settings.offsets && { offsets }) };
 }
 
+interface Comparison {
+  /** The channel's value, and its value before any offset was added. */
+  readonly shown: number;
+  readonly uncorrected?: number | undefined;
+  readonly reference: number;
+}
+
 /** Returns settings with the offset that makes a channel show `reference` instead of `shown`. */
 export function calibrated(
   settings: DeviceSettings,
   channel: string,
-  { shown, reference }: { readonly shown: number; readonly reference: number },
+  { shown, uncorrected, reference }: Comparison,
 ): DeviceSettings {
-  // `shown` already includes the old offset, so add the remaining difference to that.
-  const offset = (settings.offsets?.[channel] ?? 0) + reference - shown;
+  // A Pi with version 0.9.0 adds the offset without reporting the uncorrected value.
+  const offset = reference - (uncorrected ?? shown - (settings.offsets?.[channel] ?? 0));
   const rounded = Number(offset.toFixed(OFFSET_DECIMALS));
   return { ...settings, offsets: { ...settings.offsets, [channel]: rounded } };
 }

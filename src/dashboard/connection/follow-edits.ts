@@ -1,0 +1,36 @@
+// Keeps an open page up to date with other people's edits. The live socket only says that something
+// was edited, so the page reloads all of its reads, and the user's rights.
+
+import { readCache, reloadCurrentData } from "./read-cache.ts";
+import { refreshUser } from "./user.ts";
+
+/** A script can make many edits in a row, and each of them would reload every open page. */
+const PAUSE_MS = 2_000;
+/** A reload cancels the requests that are under way, so it waits this many pauses for slow ones. */
+const EXTRA_PAUSES_MAX = 5;
+
+let state: "idle" | "pausing" | "outdated" = "idle";
+
+/** Reloads at once, or at the end of the pause that follows each reload. */
+export function followEdit(): void {
+  if (state !== "idle") {
+    state = "outdated";
+    return;
+  }
+
+  reloadCurrentData();
+  void refreshUser();
+  state = "pausing";
+  setTimeout(endPause, PAUSE_MS, EXTRA_PAUSES_MAX);
+}
+
+function endPause(pausesLeft: number): void {
+  if (pausesLeft > 0 && readCache.isFetching() > 0) {
+    setTimeout(endPause, PAUSE_MS, pausesLeft - 1);
+    return;
+  }
+
+  const isOutdated = state === "outdated";
+  state = "idle";
+  if (isOutdated) followEdit();
+}

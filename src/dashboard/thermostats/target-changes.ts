@@ -1,0 +1,77 @@
+// Holds the targets that the user has chosen, until the live data shows them. They belong to the
+// page rather than to a control, so a change is still sent when the user opens another view.
+
+import { Shared } from "../browser/shared.ts";
+import { credential } from "../connection/credential.ts";
+import { type FailedRequest, send } from "../connection/requests.ts";
+import { askedOrigin, officeAt } from "../connection/serving-pi.ts";
+
+/** A new target is sent when no button was pressed for this long. */
+const SEND_DELAY_MS = 700;
+/** If the live data hasn't shown a saved target by then, someone else has replaced it. */
+const CONFIRM_MS_MAX = 3_000;
+
+/** A `value` is in °C, and null removes the target. */
+export type TargetChange =
+  | { readonly state: "waiting"; readonly value: number; readonly timer: number }
+  | { readonly state: "sending" | "saved"; readonly value: number | null }
+  | { readonly state: "failed"; readonly failure: FailedRequest };
+
+/** The latest change of each room, by the room's key. */
+export const targetChanges = new Shared<ReadonlyMap<string, TargetChange>>(new Map());
+/** The rooms that have a target control on the page. Only such a control can show a failure. */
+export const roomsWithControl = new Shared<readonly string[]>([]);
+
+// This is the last event that a page reliably gets before its tab is closed or its phone is locked.
+document.addEventListener("visibilitychange", () => {
+  for (const [room, change] of targetChanges.value) {
+    if (change.state === "waiting") void saveTarget(room, change.value);
+  }
+});
+
+/** Saves a target shortly, so that several presses of a button become one change. */
+export function chooseTarget(room: string, value: number): void {
+  const timer = window.setTimeout(() => saveTarget(room, value), SEND_DELAY_MS);
+  replaceChange(room, { state: "waiting", value, timer });
+  // A token is only sent after this check, for which a closing page would have no time.
+  if (credential.value) void officeAt(askedOrigin(), SEND_DELAY_MS);
+}
+
+/** Saves a target now, in place of any change that is still waiting. */
+export async function saveTarget(room: string, value: number | null): Promise<void> {
+  const sending: TargetChange = { state: "sending", value };
+  replaceChange(room, sending);
+
+  const path = `/v1/targets/${room}/temperature`;
+  const result = await (value === null ? send("DELETE", path) : send("PUT", path, { value }));
+  // The user may have chosen another target in the meantime.
+  if (targetChanges.value.get(room) !== sending) return;
+  if (!result.ok) return replaceChange(room, { state: "failed", failure: result });
+
+  const saved: TargetChange = { state: "saved", value };
+  replaceChange(room, saved);
+  setTimeout(forgetChange, CONFIRM_MS_MAX, room, saved);
+}
+
+/** Notes that a room's control is on the page. Returns a function to call when it goes away. */
+export function addControl(room: string): () => void {
+  roomsWithControl.set([...roomsWithControl.value, room]);
+  return () => {
+    const change = targetChanges.value.get(room);
+    // The control has already shown this failure.
+    if (change?.state === "failed") forgetChange(room, change);
+    roomsWithControl.set(roomsWithControl.value.filter((key) => key !== room));
+  };
+}
+
+/** Forgets a change, unless a later one has replaced it. */
+export function forgetChange(room: string, change: TargetChange): void {
+  if (targetChanges.value.get(room) !== change) return;
+  targetChanges.set(new Map([...targetChanges.value].filter(([key]) => key !== room)));
+}
+
+function replaceChange(room: string, change: TargetChange): void {
+  const previous = targetChanges.value.get(room);
+  if (previous?.state === "waiting") clearTimeout(previous.timer);
+  targetChanges.set(new Map(targetChanges.value).set(room, change));
+}

@@ -1,0 +1,169 @@
+// Checks that what the page shows as done is saved, even if the user is in a hurry.
+
+import assert from "node:assert/strict";
+import test, { type TestContext } from "node:test";
+import type { Locator, Page } from "playwright-core";
+import type { PlanDocument, ReadingDocument, RoomDocument } from "#office/rooms/schemas";
+import { OLIVIA } from "../support/administrator.ts";
+import { RealOffice } from "../support/real-office.ts";
+import { until, WAIT_MS_MAX } from "../support/until.ts";
+import { card, chooseInRow, screenshot, skip, WALL, waitForText } from "./chromium.ts";
+import { SCREENS } from "./layout/tour.ts";
+import { browser } from "./shared-browser.ts";
+import { openSignedIn, sendPassword } from "./sign-in.ts";
+
+const DRAWING = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 180 100">
+  <rect x="1" y="1" width="178" height="98" fill="none" stroke="grey" /></svg>`;
+
+/** Starts a real Pi whose lab has a heater, and a sensor that reads 24 °C. */
+async function startLab(context: TestContext) {
+  const office = RealOffice.empty(context);
+  const [pi] = await office.add({ name: "lab-pi" });
+  await pi.up();
+  await pi.send("POST", "/v1/rooms", { name: "Studio" });
+  const heater = { platform: "simulated_switch", kind: "heating", name: "Heater" };
+  for (const device of [heater, { platform: "push", name: "Desk" }]) {
+    await pi.send("POST", "/v1/devices", { ...device, room: "studio" });
+  }
+  await pi.send("PATCH", "/v1/thermostats/studio", { mode: "heat", comfort: 22 });
+  await pi.send("PUT", "/v1/targets/studio/temperature", { value: 23 });
+  await pi.send("POST", "/v1/readings", { sensor: "Desk", temperature: 24, humidity: 40 });
+
+  const profile = await browser.newContext({ viewport: WALL, locale: "en-GB" });
+  context.after(() => profile.close());
+  profile.setDefaultTimeout(WAIT_MS_MAX);
+  return { pi, profile, session: await office.addAdministrator() };
+}
+
+type Lab = Awaited<ReturnType<typeof startLab>>;
+
+test("the page saves what it shows as done", { skip }, async (context) => {
+  const lab = await startLab(context);
+  await context.test("on the floor plan", () => editPlan(lab));
+  await context.test("for a target", () => changeTargets(lab));
+  await context.test("for a calibration", () => calibrateTwice(lab));
+});
+
+async function editPlan({ pi, profile }: Lab): Promise<void> {
+  const page = await profile.newPage();
+  const fetchPlan = () => pi.send<PlanDocument>("GET", "/v1/plan");
+  await page.goto(`${pi.api}/#/?view=plan`);
+  await page.getByRole("button", { name: "Edit plan" }).click();
+  await sendPassword(page, OLIVIA.name, OLIVIA.password);
+
+  const pin = page.locator("button.pin", { hasText: "Studio" });
+  const writes: string[] = [];
+  page.on("request", (request) => request.method() === "PUT" && writes.push(request.url()));
+  await pin.click({ position: { x: 6, y: 6 } });
+  const before = (await pin.boundingBox()) ?? assert.fail("the room isn't visible");
+  await page.mouse.down();
+  await page.mouse.move(before.x + 106, before.y + 86);
+  await page.mouse.up();
+  await until("the drag is saved", async () => "studio" in (await fetchPlan()).places);
+  assert.equal(writes.length, 1, "the click has saved nothing");
+
+  const choose = (text: string) =>
+    page
+      .locator(".plan-title input")
+      .setInputFiles({ name: "plan.svg", mimeType: "image/svg+xml", buffer: Buffer.from(text) });
+  await choose(DRAWING);
+  await page.locator(".plan img").waitFor();
+  const { pictures } = await fetchPlan();
+  await choose(DRAWING.slice(0, -10));
+  await waitForText(page.locator(".floor-plan .message"), /damaged/);
+  assert.deepEqual((await fetchPlan()).pictures, pictures);
+  await screenshot(page, "saved-plan");
+
+  page.once("dialog", (dialog) => dialog.accept());
+  await page.getByRole("button", { name: "Remove picture" }).click();
+  await page.locator(".no-picture").waitFor();
+
+  await page.reload();
+  await page.getByRole("button", { name: "Edit plan" }).click();
+  await pin.waitFor();
+  const after = await pin.boundingBox();
+  const movedPx = (after?.x ?? 0) - before.x;
+  assert.ok(Math.abs(movedPx - 100) < 2, `the room has moved by ${movedPx} pixels`);
+  await page.close();
+}
+
+/** Presses "+" and then runs a script, without the time that a second step of a test would take. */
+async function raiseAnd(page: Page, script: string): Promise<void> {
+  await page.locator(".stepper").waitFor();
+  await page.evaluate(`document.querySelector(".stepper button:last-child").click(); ${script}`);
+}
+
+async function changeTargets({ pi, profile, session }: Lab): Promise<void> {
+  const waitForTarget = (value: number) =>
+    until(`the target is ${value}`, async () => {
+      const { targets } = await pi.send<RoomDocument>("GET", "/v1/rooms/studio");
+      return targets.temperature?.value === value;
+    });
+  const page = await profile.newPage();
+  const openCards = () => page.goto(`${pi.api}/#/`);
+  await openSignedIn(page, `${pi.api}/#/`, session);
+  await raiseAnd(page, `location.hash = "#/people"`);
+  await waitForTarget(23.5);
+
+  await openCards();
+  const undo = card(page, "Studio").getByText("Back to 23.0°");
+  await undo.waitFor();
+  await screenshot(page, "saved-undo");
+  const rightEdgeOf = async (element: Locator) => {
+    const { x, width } = (await element.boundingBox()) ?? assert.fail("it isn't visible");
+    return x + width;
+  };
+  const marginPx = (await rightEdgeOf(card(page, "Studio"))) - (await rightEdgeOf(undo));
+  assert.ok(marginPx >= 12, `the button is ${marginPx} pixels from the card's edge`);
+  await raiseAnd(page, `location.href = "about:blank"`);
+  await waitForTarget(24);
+
+  await openCards();
+  await page.route("**/v1/targets/**", (route) => route.abort());
+  await raiseAnd(page, `location.hash = "#/people"`);
+  await waitForText(page.getByRole("alert"), /target for Studio wasn't saved/);
+  await screenshot(page, "saved-failure");
+
+  await page.setViewportSize(SCREENS.phone);
+  await page.evaluate(`location.hash = "#/room/studio"`);
+  await page.locator(".thermostat .target-error").waitFor();
+  await screenshot(page, "saved-error");
+  await page.getByRole("button", { name: "Resume schedule" }).click({ trial: true });
+
+  await chooseInRow(page.locator(".thermostat-actions"), "Save as comfort temperature");
+  await until("the comfort temperature is saved", async () => {
+    const { cleared } = await pi.send<RoomDocument>("GET", "/v1/rooms/studio");
+    return cleared.temperature?.undo === 24;
+  });
+  await page.goto("about:blank");
+  await openCards();
+  await waitForText(card(page, "Studio").locator(".stepper"), /24\.0/);
+  assert.equal(await page.getByText("Back to").count(), 0);
+  await page.close();
+}
+
+async function calibrateTwice({ pi, profile, session }: Lab): Promise<void> {
+  const path = "/v1/readings?kind=temperature";
+  const readings = await pi.send<ReadingDocument[]>("GET", "/v1/readings");
+  const uncorrected = readings.filter(({ sensor }) => sensor.endsWith("/Desk"));
+  const page = await profile.newPage();
+  await openSignedIn(page, `${pi.api}/#/devices/${uncorrected[0]?.device}`, session);
+  const calibrate = async (value: string, offset: RegExp) => {
+    await page.getByText("Adjust: Temperature").click();
+    await page.getByText("humidity is recalculated").waitFor();
+    await page.getByLabel("Correct value").fill(value);
+    await page.getByRole("button", { name: "Calibrate" }).click();
+    await waitForText(page.locator("summary"), offset);
+  };
+
+  // The page keeps showing 24 °C, as it does while a correction is on its way.
+  const isPolled = ({ pathname, searchParams }: URL) =>
+    pathname === "/v1/readings" && !searchParams.has("kind");
+  await page.route(isPolled, (route) => route.fulfill({ json: uncorrected }));
+  await calibrate("21", /[-−]3/);
+  await calibrate("20", /[-−]4/);
+  await page.unroute(isPolled);
+  await page.locator("main").getByText("20.0").first().waitFor();
+  const [reading] = await pi.send<ReadingDocument[]>("GET", path);
+  assert.deepEqual([reading?.value, reading?.uncorrected], [20, 24]);
+}
