@@ -1,9 +1,7 @@
 // Chooses the page to link to when Watercooler can't fully answer someone's question.
 //
 // Single words decide the page, so this also works for questions that the grammar doesn't
-// understand. `question.has(...)` checks whether any word has one of the given meanings. For
-// example, "taken" covers "occupied" and "busy", and "nodes" covers "Pi".
-// `dashboard/browser/route.ts` defines the paths.
+// understand. `dashboard/browser/route.ts` defines the paths.
 
 import { parsePeriod } from "#base/time/period";
 import type { Phrasing, SentenceName } from "./answers/phrasing.ts";
@@ -30,6 +28,8 @@ export function chooseLink(
   // the future, so a word such as "is" overrules that.
   const isPast = question.time.tense === "past" && !question.has("be", "future");
   if (isPast && pageOfTopic === undefined) {
+    if (question.kind && !question.has("actuator"))
+      return { text: phrasing.text("seeHistory"), path: "/#/compare" };
     return { text: phrasing.text("seeQueries"), path: "/manual/query.html" };
   }
 
@@ -61,7 +61,7 @@ function findPageOfRooms(question: Sentence): Page | undefined {
     return ["seeRoom", `room/${encodeURIComponent(room)}`];
   if (question.kinds.includes("contact")) return ["seeContacts", "devices"];
 
-  const isAboutUse = question.has("free", "taken", "booked", "find");
+  const isAboutUse = question.has("free", "taken", "booked", "find", "anyRoom");
   const isAboutPeople =
     question.has("who", "anyone", "everyone", "nobody", "lockUp") || question.kind === "count";
 

@@ -17,7 +17,7 @@ const LINKS = [
   ["Which batteries need replacing?", "/#/devices"],
   ["Was the heating on over the weekend?", QUERIES],
   ["Was the heating on in the lab last night?", QUERIES],
-  ["Was it warmer yesterday?", QUERIES],
+  ["Was it warmer yesterday?", "/#/compare"],
   ["How much energy did the zeppelin use on Thursday?", "/#/report/2026-W47"],
   ["Will Ana be in tomorrow?", "/#/people"],
   ["O aquecimento esteve ligado ontem?", QUERIES],

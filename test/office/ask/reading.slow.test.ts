@@ -11,36 +11,43 @@ import { Parser } from "#office/ask/reading/parse";
 import type { AskView } from "#office/ask/view";
 import { pattern } from "../../support/catalogue-texts.ts";
 import { en } from "./answer-patterns.ts";
-import { OFFICE } from "./office.ts";
+import { historyOf, OFFICE } from "./office.ts";
 
 // Each pair is a time as people write it, and the same time as the answer states it. The current
 // time is Tuesday, 24 November 2026, 15:30.
 const TIMES = {
   "how warm was the lab": [
     ["from 9am to 3pm yesterday", "yesterday between 09:00 and 15:00"],
-    ["between 2 and 3pm", "between 14:00 and 15:00"],
-    ["at 2:30", "at 14:30"],
-    ["at nine", "at 09:00"],
+    ["between 2 and 3pm", "today between 14:00 and 15:00"],
+    ["at 2:30", "today at 14:30"],
+    ["at nine", "today at 09:00"],
     ["friday night", "from Friday at 20:00 to Saturday at 07:00"],
     ["last friday at 3", "on Friday at 15:00"],
     ["3 days ago", "on Saturday"],
     ["a week ago", "on 17 Nov"],
-    ["before noon", "between 00:00 and 12:00"],
+    ["before noon", "today between 00:00 and 12:00"],
     ["since 8am", "since 08:00"],
     ["the last 24h", "in the last 24 hours"],
     ["at 11:30 pm", "yesterday at 23:30"],
-    ["half an hour ago", "at 15:00"],
+    ["half an hour ago", "today at 15:00"],
     ["on Tuesday", "on 17 Nov"],
     ["this week", "since yesterday"],
     ["last week", "from 16 Nov to 22 Nov"],
+    ["in the last week", "in the last 7 days"],
+    ["this month", "since 1 Nov"],
+    ["last month", "from 1 Oct to 31 Oct"],
+    ["after 8pm on friday", "from Friday at 20:00 to Saturday at 00:00"],
+    ["after 10 last night", "from yesterday at 22:00 to today at 07:00"],
   ],
   "qual foi a temperatura do lab": [
-    ["das 9 às 11", "entre as 09:00 e as 11:00"],
+    ["das 9 às 11", "hoje entre as 09:00 e as 11:00"],
     ["das 20h às 23h de ontem", "ontem entre as 20:00 e as 23:00"],
     ["ontem à noite", "de ontem às 20:00 a hoje às 07:00"],
-    ["há 2 horas", "às 13:30"],
+    ["há 2 horas", "hoje às 13:30"],
     ["há 3 dias", "sábado"],
     ["depois do almoço", "desde 12:00"],
+    ["nas últimas 3 horas", "desde há 3 horas"],
+    ["no mês passado", "de 1/10 a 31/10"],
     ["no fim de semana", "de sábado a domingo"],
   ],
 };
@@ -48,10 +55,8 @@ const TIMES = {
 for (const [question, times] of Object.entries(TIMES)) {
   for (const [time, meant] of times) {
     test(`"${time}" is understood as ${meant}`, async () => {
-      const chart: AskView["chart"] = async ({ fromMs }) => [
-        { atMs: fromMs, mean: 20, min: 20, max: 20 },
-      ];
-      const { answer: text } = await answerQuestion(`${question} ${time}`, { ...OFFICE, chart });
+      const view = { ...OFFICE, ...historyOf(() => 20) };
+      const { answer: text } = await answerQuestion(`${question} ${time}`, view);
       assert.equal(/ 20 (?:degrees |graus \()(.*?)\)?\.$/m.exec(text)?.[1], meant, text);
     });
   }
@@ -63,6 +68,10 @@ test("a question with an unclear time isn't answered", async () => {
     "at night this week",
     "on saturday and sunday",
     "at 9 and at 11",
+    "on mondays",
+    "all night",
+    "a month ago",
+    "during the day",
   ]) {
     const { intent } = await answerQuestion(`how warm was the lab ${time}`, OFFICE);
     assert.equal(intent, "unknown", time);
@@ -70,7 +79,7 @@ test("a question with an unclear time isn't answered", async () => {
 });
 
 test("a question about the past is never answered with a current value", async () => {
-  const withoutHistory = { ...OFFICE, chart: async () => [] };
+  const withoutHistory = { ...OFFICE, ...historyOf(() => undefined) };
   const rooms = ["the lab", "reception", "the meeting room"];
   const templates = [
     ...["how warm was ROOM", "was ROOM too hot", "how noisy did it get in ROOM", "was ROOM free"],
@@ -120,7 +129,7 @@ test("every suggestion of a language is understood in that language", () => {
   for (const language of LANGUAGES) {
     for (const template of language.suggestions) {
       for (const kind of ROOM_KINDS.filter(
-        (roomKind) => !["motion", "contact", "count"].includes(roomKind),
+        (roomKind) => !["motion", "contact", "leak", "count"].includes(roomKind),
       )) {
         const question = template
           .replace("{room}", "meeting room")

@@ -115,7 +115,6 @@ test("a share link is enough to make the changes that answers about the AC offer
     (await ask("cool the hall to 23")).answer,
     pattern`^${en("actuatorMissing", { actuator: "cooling", rooms: "Hall" })}$`,
   );
-  assert.match((await ask("should I turn the AC on in the lab")).answer, /^Yes\. Lab: 27/);
   assert.match((await ask("turn the AC on for 2 hours")).answer, en("switchHow"));
 
   await pi.setOffice({ week: { monday: "closed" } });

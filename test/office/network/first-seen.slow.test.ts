@@ -49,7 +49,7 @@ test("a host is new for a week, unless it was there on the first day or is only 
   for (const question of [
     "are there new devices on the network?",
     "which devices are new",
-    "any new devices today",
+    "are there any new devices",
     "há dispositivos novos?",
   ]) {
     assert.match(await ask(pi, question), /(^1 new host .*|: 1)\.\n.*10\.0\.0\.6/, question);

@@ -46,7 +46,9 @@ for (const { kind, side, limit, figure } of COUNTED_LIMITS) {
         assert.deepEqual([row?.[figure], row?.limits_used[limit]], [hours, limits]);
       }
 
-      const expected = new RegExp(`Lab: ${hours} hours?\\.\\n.* ${side} ${limits.join("–")} `);
+      const expected = new RegExp(
+        `Lab: ${hours} hours? (from|on) .+\\n.* ${side} ${limits.join("–")} `,
+      );
       for (const opening of ["was the lab", "how many hours was it"]) {
         const path = `/v1/ask?q=${encodeURI(`${opening} ${word} ${when}`)}` as const;
         assert.match((await office.wait(pi.call<AnswerDocument>(`GET ${path}`))).answer, expected);

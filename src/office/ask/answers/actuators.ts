@@ -13,7 +13,7 @@ import { isThermostatJob, modeAfter, type ThermostatJob } from "../../thermostat
 import { type IntentOfType, isWithin } from "../intent.ts";
 import type { AskView } from "../view.ts";
 import type { Answering } from "./phrasing.ts";
-import { type AnswerLine, LINES_MAX, type Phrasing, truncationNote } from "./phrasing.ts";
+import { type AnswerLine, firstLines, type Phrasing } from "./phrasing.ts";
 import { answerReading } from "./readings.ts";
 
 /**
@@ -33,13 +33,11 @@ export const answerActuator: Answering<"actuator"> = (view, phrasing, asked) => 
     return answerReading(view, phrasing, { type: "reading", kind: "light", where, isRated: true });
   }
 
-  // List the actuators that are on first.
-  const rankOf = ({ state }: ActuatorView) => (state === "on" ? 0 : 1);
-  const shown = found.toSorted((left, right) => rankOf(left) - rankOf(right)).slice(0, LINES_MAX);
-  return [
-    ...shown.map((actuator) => stateLine(withCurrentValue(actuator, view.rooms), phrasing)),
-    ...truncationNote(phrasing, found, LINES_MAX, "notAllDevices"),
-  ];
+  const rankOf = ({ state }: ActuatorView) => (state === asked.state ? 0 : 1);
+  const lines = found
+    .toSorted((left, right) => rankOf(left) - rankOf(right))
+    .map((actuator) => stateLine(withCurrentValue(actuator, view.rooms), phrasing));
+  return firstLines(phrasing, lines);
 };
 
 /** Proposes how to switch an actuator, or asks which is meant. It doesn't switch anything. */
@@ -165,7 +163,7 @@ function suggestTarget(
 
 export function missingActuatorLine(
   phrasing: Phrasing,
-  { actuator, where }: Omit<IntentOfType<"actuator">, "type">,
+  { actuator, where }: Pick<IntentOfType<"actuator">, "actuator" | "where">,
 ): AnswerLine {
   const rooms = where.scope === "rooms" ? phrasing.rooms(where.rooms) : phrasing.text("anyRoom");
   return { text: phrasing.text("actuatorMissing", { actuator: actuator.text, rooms }) };

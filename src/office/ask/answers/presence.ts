@@ -303,17 +303,14 @@ function unknownOccupancy(view: AskView, phrasing: Phrasing, room: string): Answ
 
 /** Suggests a free room. Unless the question asks for another quality, it picks the quietest. */
 export const answerFind: Answering<"find"> = (view, phrasing, asked) => {
-  const { where, mentionsGroupSize } = asked;
   const named = namedRoomLines(view, phrasing, asked);
-  const sizeNote = mentionsGroupSize ? [{ text: phrasing.text("sizeUnknown") }] : [];
 
   // If a room that the question names is free, there is no need to suggest another.
   const free = freeRooms(view);
-  if (free.some(({ room }) => isNamed(where, room))) return [...named, ...sizeNote];
+  if (free.some(({ room }) => isNamed(asked.where, room))) return named;
 
   const suggestion = suggestRoom(view, phrasing, free, asked.quality);
-  if (suggestion === undefined) return [...named, { text: phrasing.text("noneFree") }];
-  return [...named, suggestion, ...sizeNote];
+  return [...named, suggestion ?? { text: phrasing.text("noneFree") }];
 };
 
 function isNamed(where: Where, room: string): boolean {
@@ -357,7 +354,9 @@ function suggestRoom(
   const found = best
     ? phrasing.text("findRoomWith", { room: name, value: phrasing.value(kind, best.value) })
     : phrasing.text("findRoom", { room: name });
-  const text = withDrawbacks(view, phrasing, room, found);
+  // Without a sensor, we can't tell whether the room has the quality that was asked for.
+  const doubt = quality && !best ? `${noSensor(view, phrasing, names, kind).text} ` : "";
+  const text = doubt + withDrawbacks(view, phrasing, room, found);
 
   const others = names.filter((key) => key !== room).map((key) => phrasing.room(key));
   if (others.length === 0) return sensorLine(text, free);
@@ -390,7 +389,10 @@ export const answerBookings: Answering<"bookings"> = (view, phrasing, { where })
   const known = rooms.filter((room) => where.scope === "rooms" || view.bookings?.has(room));
   if (known.length === 0) return [{ text: none }];
 
-  const lines = known.slice(0, LINES_MAX).map((room) => {
+  // The list may be cut short, so the rooms that are booked soonest come first.
+  const startOf = (room: string) => view.bookings?.get(room)?.bookings[0]?.from ?? "never";
+  const ranked = known.toSorted((left, right) => startOf(left).localeCompare(startOf(right)));
+  const lines = ranked.slice(0, LINES_MAX).map((room) => {
     const name = phrasing.text("roomOnly", { room: phrasing.room(room) });
     const parts = [
       name,
@@ -399,7 +401,7 @@ export const answerBookings: Answering<"bookings"> = (view, phrasing, { where })
     ];
     return { text: parts.filter(Boolean).join(" ") };
   });
-  return [...lines, ...truncationNote(phrasing, known, LINES_MAX)];
+  return [...lines, ...truncationNote(phrasing, known)];
 };
 
 /** Says what follows a room's current booking today. Returns undefined if it isn't booked now. */

@@ -14,9 +14,9 @@ const VOCABULARY: Vocabulary = {
       temperature, temp, temps, temperatures, air temperature, degrees, celsius, thermometer,
       how warm, how hot, how cold, how cool
     `,
-    humidity: "humidity, hum, humidities, moisture, rh, how humid, how dry",
+    humidity: "humidity, hum, humidities, moisture, rh, how humid, how dry, percent",
     pressure: "pressure, barometer, air pressure, barometric pressure, hpa",
-    co2: "CO2, c02, carbon dioxide, air, air quality, ppm, how is the air, hows the air",
+    co2: "CO2, c02, carbon dioxide, air, air quality, quality, ppm, how is the air, hows the air",
     pm25: "fine dust, dust, pm25, particulates",
     voc: "VOC index, voc, vocs",
     sound: "noise, sound, sound level, noise level, loudness, decibel, decibels, db",
@@ -106,16 +106,16 @@ const VOCABULARY: Vocabulary = {
     below: "less, least",
   },
   most: {
-    above: "highest, higher, most, maximum, max, peak",
-    below: "lowest, lower, least, minimum, min",
+    above: "highest, most, maximum, max, peak",
+    below: "lowest, least, minimum, min",
   },
   levels: {
     above: "high, elevated",
     below: "low",
   },
   limits: {
-    above: "above, over, more than, higher than, exceed",
-    below: "below, under, less than, lower than",
+    above: "above, over, more than, higher than, exceed, exceeded, go above, go over",
+    below: "below, under, less than, lower than, go below, drop below, fall below",
   },
   actuators: {
     heating: "heating, heater, heaters, radiator, radiators",
@@ -131,6 +131,8 @@ const VOCABULARY: Vocabulary = {
     "30 minutes": "half an hour",
     "1 hour": "an hour",
     "0:00": "midnight",
+    "past week": "the last week",
+    "past month": "the last month",
     people: "ppl",
     are: "r",
     you: "u",

@@ -10,24 +10,34 @@
 // The language that leaves the fewest doubts wins. A doubt is an unknown, misspelt or shortened
 // word.
 
+import type { Degrees } from "#base/language/degrees";
 import { type Words, wordsOf } from "#base/text/words";
 import { deviceNameOf } from "../../rooms/shared/sensor-name.ts";
-import type { Intent, Where } from "../intent.ts";
+import { type Intent, whereOf } from "../intent.ts";
 import { LANGUAGES } from "../languages/all.ts";
 import { type Language, phrasesOfKind } from "../languages/language.ts";
 import type { AskView } from "../view.ts";
 import type { ReadingOrder } from "./lexicon.ts";
 import { lexiconOf } from "./lexicon.ts";
 import { hostIn, Names } from "./names.ts";
-import { ANYWHERE, understand } from "./rules.ts";
+import { ANYWHERE } from "./rules.ts";
 import { readScope, type Scope } from "./scope.ts";
-import { is, Sentence, type Term } from "./sentence.ts";
+import { is, Sentence, type Tag, type Term } from "./sentence.ts";
 import { readWrite } from "./templates.ts";
 import { readTime } from "./time.ts";
+import { understand } from "./understand.ts";
 
 /** The length of the longest question, in characters. That is about three lines of chat. */
 export const QUESTION_LENGTH_MAX = 240;
 const SUGGESTIONS_MAX = 3;
+const WHOLE_OFFICE: Scope = { excepted: [] };
+/** The intents about hosts and absent people, who aren't on any floor or in any room. */
+const WITHOUT_SCOPE = ["devices", "device", "new-hosts", "unknown-hosts", "subnets", "away"];
+/** The words that ask for more than the current value of one of the office's own measurements. */
+const BEYOND_VALUE: readonly Tag[] = [
+  ...(["time", "date", "was", "did", "future", "when", "howLong", "who", "why", "act"] as const),
+  ...(["clock", "number", "ordinal", "not", "most", "degree", "mean", "unanswerable"] as const),
+];
 
 export interface Parsed {
   readonly intent: Intent;
@@ -43,10 +53,14 @@ export class Parser {
   private readonly names: Names;
   private readonly languages: readonly Language[];
 
-  /** `preferredLanguage` is used if a question such as "temp lab" fits several languages. */
+  /**
+   * `preferredLanguage` is used if a question such as "temp lab" fits several languages, and
+   * `degrees` if a limit such as "above 75" has no unit.
+   */
   constructor(
     private readonly view: AskView,
     preferredLanguage: string | undefined,
+    private readonly degrees: Degrees = "C",
   ) {
     this.names = new Names(view);
     this.languages = [
@@ -63,10 +77,10 @@ export class Parser {
     for (const language of this.languages) {
       const intent = readWrite(text, lexiconOf(language), this.names);
       if (intent === undefined) continue;
-      return { intent, language, scope: { places: undefined, excepted: [] }, terms: [], doubts: 0 };
+      return { intent, language, scope: WHOLE_OFFICE, terms: [], doubts: 0 };
     }
 
-    const words = wordsOf(text);
+    const words = wordsOf(text.replaceAll("%", " percent "));
     // Choose the language with the fewest doubts. Half a point breaks a tie in favour of a language
     // in which the question was understood.
     const costOf = ({ intent, doubts }: Parsed) => doubts + (intent.type === "unknown" ? 0.5 : 0);
@@ -140,7 +154,10 @@ export class Parser {
       const { scope, rest: unscoped } = readScope(terms, this.view);
       const { time, rest } = readTime(unscoped, this.view);
       const unknown = terms.filter((term) => is(term, "unknown")).map(({ text }) => text);
-      const intent = understand(new Sentence(rest, time)) ?? { type: "unknown", words: unknown };
+      const found = understand(new Sentence(this.withUnit(rest), time));
+      const hasScope = scope.place !== undefined || scope.excepted.length > 0;
+      const fits = found && !(hasScope && WITHOUT_SCOPE.includes(found.type));
+      const intent: Intent = fits ? found : { type: "unknown", words: unknown };
 
       // An inexact room name counts as a doubt, because it may be a word of another language.
       const inexactRooms = terms.filter(
@@ -164,8 +181,16 @@ export class Parser {
     if (parsed.intent.type !== "unknown") return parsed;
 
     // As a last resort, read words as short room names: "temp meeting" is about the meeting room.
+    // The question must ask for something, or "is there a meeting" would describe that room.
     const retried = readIn("shortNamesFirst");
-    return retried.intent.type === "unknown" ? parsed : retried;
+    return ["unknown", "room"].includes(retried.intent.type) ? parsed : retried;
+  }
+
+  /** Adds the unit for someone who uses Fahrenheit, if their question has a number without one. */
+  private withUnit(terms: readonly Term[]): readonly Term[] {
+    const has = (tag: Tag) => terms.some((term) => is(term, tag));
+    const isImplied = this.degrees === "F" && has("number") && !has("celsius");
+    return isImplied ? [...terms, { text: "", tags: ["fahrenheit"] }] : terms;
   }
 
   /**
@@ -191,25 +216,20 @@ export class Parser {
       .map((reading) => ({ name: deviceNameOf(reading) }))
       .filter(({ name }) => !roomNames.includes(wordsOf(name).join(" ")));
     const device = findLongestName(remaining, devices);
-    if (found === undefined) {
-      if (device === undefined || usual.intent.type !== "unknown") return undefined;
-
-      const intent: Intent = {
-        type: "measurement",
-        device: device.name,
-        where: { scope: "office" },
-      };
-      return { ...usual, intent, scope: { places: undefined, excepted: [] }, doubts: 0 };
-    }
+    const isOnlyDevice = device !== undefined && usual.intent.type === "unknown";
+    if (found === undefined && !isOnlyDevice) return undefined;
 
     const words = wordsOf(device ? remaining.replace(` ${device.phrase} `, " ") : remaining);
     const rest = this.read(words, usual.language);
+    if (readScope(rest.terms, this.view).rest.some((term) => is(term, ...BEYOND_VALUE)))
+      return { ...rest, intent: { type: "unknown", words: [] } };
+
     const excepted = rest.scope.excepted.flatMap((term) => term.rooms ?? []);
     const rooms = rest.terms
       .flatMap((term) => term.rooms ?? [])
       .filter((room) => !excepted.includes(room));
-    const where: Where = rooms.length > 0 ? { scope: "rooms", rooms } : { scope: "office" };
-    const intent = { type: "measurement", kind: found.kind, device: device?.name, where } as const;
+    const where = whereOf(rooms);
+    const intent = { type: "measurement", kind: found?.kind, device: device?.name, where } as const;
     return { ...rest, intent, doubts: 0 };
   }
 
@@ -238,7 +258,7 @@ export class Parser {
     const { time, rest } = readTime(terms, this.view);
     const intent = understand(new Sentence(rest, time));
     if (intent?.type !== "devices") return undefined;
-    return { ...unclear, intent, scope: { places: undefined, excepted: [] }, terms, doubts: 0 };
+    return { ...unclear, intent, scope: WHOLE_OFFICE, terms, doubts: 0 };
   }
 }
 

@@ -3,61 +3,61 @@
 //
 // The question is then answered from a view of the office that only contains this scope. That way,
 // every kind of question supports scopes without needing code for them.
-//
-// A question arrives as "terms", which are words or phrases with tags for their meanings. For
-// example, the name of a floor or building has the tag "place", and "the" has the tag "filler".
-// `is(term, ...tags)` checks whether a term has any of the tags.
 
 import { withEffects } from "#base/problems/problem";
 import { wordsOf } from "#base/text/words";
+import { filterByPlace, type PlaceMatch } from "../../rooms/shared/places.ts";
+import type { FullRoomView } from "../../rooms/views.ts";
 import { LANGUAGES } from "../languages/all.ts";
 import { phrasesOf } from "../languages/language.ts";
 import type { AskedPerson, AskView } from "../view.ts";
 import { is, type Term } from "./sentence.ts";
 
+/** The floors that a question names, its building, or both, as in "floor 2 in Boston". */
+interface Place {
+  readonly floors: readonly string[];
+  readonly building: string | undefined;
+  readonly match: PlaceMatch<FullRoomView>;
+}
+
 export interface Scope {
-  /**
-   * The floors or the building that the question names. The list is empty if no room is on that
-   * floor, and undefined if the question names no place.
-   */
-  readonly places: readonly string[] | undefined;
-  /** The building of the floors, if the question names both: "floor 2 in Boston". */
-  readonly building?: string | undefined;
+  readonly place?: Place | undefined;
   /** The rooms and people that are left out: "apart from the lab". */
   readonly excepted: readonly Term[];
 }
 
 /**
- * Splits a question into its scope and the remaining terms. If it names two floors, one of them
- * stays in `rest`.
+ * Splits a question into its scope and the remaining terms. If it names two floors or two
+ * buildings, one of them stays in `rest`.
  */
 export function readScope(
   terms: readonly Term[],
   view: AskView,
 ): { readonly scope: Scope; readonly rest: readonly Term[] } {
   const { excepted, words } = findExceptions(terms);
-  const place = findPlace(terms, view);
+  const { place, placeWords } = findPlace(terms, view);
   const rest = terms.flatMap((term): readonly Term[] => {
     // "Is the first floor empty" is read like "is the office empty".
-    if (term === place?.words[0]) return [{ text: term.text, tags: ["office"] }];
-    return words.includes(term) || place?.words.includes(term) ? [] : [term];
+    if (term === placeWords[0]) return [{ text: term.text, tags: ["office"] }];
+    if (words.includes(term) || placeWords.includes(term)) return [];
+    if (term.rooms === undefined || place?.match.type !== "found") return [term];
+
+    // The place chooses among rooms with the same name, and must not contradict the name.
+    const rooms = term.rooms.filter((room) => isInPlace(place, room));
+    return [rooms.length > 0 ? { ...term, rooms } : { text: term.text, tags: ["unanswerable"] }];
   });
-  return { scope: { places: place?.places, building: place?.building, excepted }, rest };
+  return { scope: { place, excepted }, rest };
+}
+
+function isInPlace({ match }: Place, key: string): boolean {
+  return match.type === "found" && match.rooms.some(({ room }) => room === key);
 }
 
 /** Returns a view of the office that only contains the rooms and people in a scope. */
-export function restrictToScope(view: AskView, scope: Scope): AskView {
-  const { places, excepted } = scope;
-  if (places === undefined && excepted.length === 0) return view;
+export function restrictToScope(view: AskView, { place, excepted }: Scope): AskView {
+  if (place === undefined && excepted.length === 0) return view;
 
-  const isInPlaces = (room: string) =>
-    places === undefined ||
-    view.rooms.some(
-      (candidate) =>
-        candidate.room === room &&
-        (scope.building === undefined || scope.building === candidate.building) &&
-        places.some((place) => place === candidate.floor || place === candidate.building),
-    );
+  const isInPlaces = (room: string) => place === undefined || isInPlace(place, room);
   const isInScope = ({ room }: { readonly room: string }) =>
     isInPlaces(room) && !excepted.some(({ rooms }) => rooms?.includes(room));
 
@@ -80,9 +80,9 @@ export function restrictToScope(view: AskView, scope: Scope): AskView {
       .map((person) => ({
         ...person,
         isIn: isElsewhere(person) ? false : person.isIn,
-        isInNamedBuilding: places?.includes(person.building ?? "") ?? false,
+        isInNamedBuilding: place?.floors.length === 0 && place.building === person.building,
       })),
-    isFloorOrBuilding: places !== undefined,
+    isFloorOrBuilding: place !== undefined,
   };
 }
 
@@ -105,32 +105,32 @@ function findExceptions(terms: readonly Term[]) {
   return { excepted: [], words: [] };
 }
 
-/** Finds a floor, a building or a floor of a building, and the `words` that name it. */
-function findPlace(terms: readonly Term[], view: AskView) {
-  // If the question names a building, look for one of that building's floors in the other terms.
-  const buildingTerm = terms.find(
-    ({ place }) => place && view.rooms.some((room) => room.building === place),
-  );
-  const rooms = view.rooms.filter(({ building }) => building === buildingTerm?.place);
-  const others = terms.filter((term) => term !== buildingTerm);
-  const floor = buildingTerm && findFloorOrBuilding(others, { ...view, rooms });
-
-  // That search may have found a second building instead of a floor.
-  const isBuilding = (place: string) => view.rooms.some(({ building }) => building === place);
-  if (floor && !floor.places.some(isBuilding))
+/** Finds a floor, a building or a floor of a building, and the terms that name it. */
+function findPlace(terms: readonly Term[], { rooms }: AskView) {
+  const isBuilding = ({ place }: Term) => place && rooms.some((room) => room.building === place);
+  const buildingTerm = terms.find(isBuilding);
+  const building = buildingTerm?.place;
+  const inBuilding = filterByPlace({ building }, rooms);
+  const others = terms.filter((term) => !isBuilding(term));
+  const found = findFloors(others, inBuilding.type === "found" ? inBuilding.rooms : []);
+  const placeWords = [...(found?.words ?? []), buildingTerm].filter((term) => term !== undefined);
+  if (found === undefined)
     return {
-      places: floor.places,
-      building: buildingTerm.place,
-      words: [...floor.words, buildingTerm],
+      place: building ? { floors: [], building, match: inBuilding } : undefined,
+      placeWords,
     };
 
-  const singlePlace = findFloorOrBuilding(terms, view);
-  return singlePlace && { ...singlePlace, building: undefined };
+  const matches = found.floors.map((floor) => filterByPlace({ floor, building }, rooms));
+  const all = matches.flatMap((one) => (one.type === "found" ? one.rooms : []));
+  const match: Place["match"] =
+    matches.find(({ type }) => type !== "found") ??
+    (all.length > 0 ? { type: "found", rooms: all } : { type: "unknown-floor", choices: [] });
+  return { place: { floors: found.floors, building, match }, placeWords };
 }
 
-/** Finds "floor 3", "the second floor", "upstairs", or the name of a floor or building. */
-function findFloorOrBuilding(terms: readonly Term[], view: AskView) {
-  const floors = [...new Set(view.rooms.flatMap(({ floor }) => floor ?? []))];
+/** Finds "floor 3", "the second floor", "upstairs", or the name of a floor. */
+function findFloors(terms: readonly Term[], rooms: AskView["rooms"]) {
+  const floors = [...new Set(rooms.flatMap(({ floor }) => floor ?? []))];
   const floorWord = terms.find((term) => is(term, "floor"));
   const index = terms.indexOf(floorWord as Term);
   const besideFloorWord = floorWord === undefined ? [] : [terms[index + 1], terms[index - 1]];
@@ -138,7 +138,7 @@ function findFloorOrBuilding(terms: readonly Term[], view: AskView) {
   const named = terms.find((term) => is(term, "place"));
   if (named?.place !== undefined) {
     return {
-      places: [named.place],
+      floors: [named.place],
       words: besideFloorWord.includes(named) ? [named, floorWord] : [named],
     };
   }
@@ -147,8 +147,8 @@ function findFloorOrBuilding(terms: readonly Term[], view: AskView) {
     (term) => is(term, "number", "ordinal") && !is(term, "filler"),
   );
   if (number !== undefined) {
-    const places = floors.filter((floor) => parseLevel(floor) === number.number);
-    return { places, words: [floorWord, number] };
+    const onLevel = floors.filter((floor) => parseLevel(floor) === number.number);
+    return { floors: onLevel, words: [floorWord, number] };
   }
 
   // We don't know where the asker is. So "upstairs" means every floor except the lowest, and
@@ -161,7 +161,7 @@ function findFloorOrBuilding(terms: readonly Term[], view: AskView) {
     .sort((a, b) => parseLevel(a) - parseLevel(b));
   // The ground floor isn't upstairs, even if there is a basement.
   const upper = levels.slice(1).filter((floor) => parseLevel(floor) > 0);
-  return { places: is(stairs, "upstairs") ? upper : levels.slice(0, -1), words: [stairs] };
+  return { floors: is(stairs, "upstairs") ? upper : levels.slice(0, -1), words: [stairs] };
 }
 
 /** Returns 2 for a floor named "2", "2nd floor" or "second", and NaN if the name has no level. */

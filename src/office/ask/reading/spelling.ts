@@ -44,6 +44,9 @@ export function correctTypo(word: string, known: Iterable<string>): string | und
     const isShort = Math.min(candidate.length, word.length) < TYPO_LENGTH_MIN;
     if (isShort && !isSwapped(word, candidate) && !isMissingLetter(word, candidate)) continue;
 
+    // Two more letters at the end make a different word: "recently" isn't a typo for "recent".
+    if (word.slice(0, -2) === candidate) continue;
+
     const edits = editDistance(word, candidate);
     // In a tie, prefer the longer word, because people omit letters more often than they add them.
     const losesTie = edits === fewestEdits && best !== undefined && best.length >= candidate.length;
