@@ -87,4 +87,9 @@ test("a date covers a whole day in the office's time zone, even when the clocks 
   assert.equal(parse("to", "2026-11-01"), Date.parse("2026-11-02T05:00Z"));
   assert.equal(parse("to", "2026-11-01 08:00"), Date.parse("2026-11-01T13:00Z"));
   assert.equal(parse("from", "2026-02-30"), undefined);
+  assert.equal(parse("from", "2026-02-30 08:00"), undefined);
+  // It is still 30 November in New York.
+  assert.equal(parse("from", "08:00:30"), Date.parse("2026-11-30T13:00:30Z"));
+  assert.equal(parse("from", "last-month"), parse("from", "2026-10-01"));
+  assert.equal(parse("to", "2026-W44"), parse("to", "2026-11-01"));
 });

@@ -97,6 +97,18 @@ test("the past has local days and hours, and all its tables share one period", a
   assert.match(asked[1] ?? "", /from=2026-10-25.*to=2026-10-26/);
 });
 
+test("a column that a step can't fill is refused with the reason", async (context) => {
+  const { url } = await fakeNode(context, { "*": exporting(PERIOD) });
+  const select = (column: string, step: string) =>
+    run([...QUERY_WEEK, "--node", url, "--step", step, `SELECT co2.${column} FROM co2`]);
+
+  const hourly = await select("hour", "1d");
+  assert.equal(hourly.code, 2);
+  assert.match(hourly.stderr, /"hour" isn't available with this --step, because/);
+  assert.match((await select("weekday", "6h")).stderr, /"weekday" isn't available .* several days/);
+  assert.match((await select("day", "1d")).stdout, /2026-10-25/);
+});
+
 test("JSON keeps columns with the same name, in a result of any length", async () => {
   for (const count of [0, 1_000, 1_001]) {
     const sql = `WITH n(a) AS (SELECT 1 UNION ALL SELECT 1 FROM n) SELECT a, a FROM n LIMIT ${count}`;

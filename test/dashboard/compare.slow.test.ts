@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
 import test from "node:test";
+import { parsePeriod } from "#base/time/period";
+import { until } from "../support/until.ts";
 import { accessibilityIssues, openView, screenshot, skip, waitForText } from "./chromium.ts";
-import { serveKitchen } from "./served-office.ts";
+import { serveDashboard, serveKitchen, startOffice } from "./served-office.ts";
 import { browser } from "./shared-browser.ts";
 import { openPage } from "./six-rooms.ts";
 
@@ -54,4 +56,38 @@ test("the history only uses strong colours for values outside the room's own com
   await waitForText(rows.first(), /^Attic/);
   assert.ok(await page.getByRole("radio", { name: "30 days" }).isChecked());
   assert.deepEqual(problems, []);
+});
+
+test("the History page's figures and its CSV file cover the chosen floor and the report's week", {
+  skip,
+}, async (context) => {
+  const [pi] = await startOffice(context);
+  await pi.setOffice({ office: { time_zone: "Europe/Berlin" } });
+  await pi.call("POST /v1/rooms", { name: "Shed" });
+  await pi.call("PATCH /v1/rooms/kitchen", { building: "Main", floor: "1" });
+  await pi.call("PATCH /v1/rooms/shed", { building: "Annex", floor: "1" });
+  const { port } = await serveDashboard(context, pi);
+  const { page } = await openPage(browser, context, port);
+
+  const asked = new Set<string>();
+  const axis = { kind: "temperature", unit: "degC", from: hour(0), to: hour(168), step_s: 3_600 };
+  await page.route(/\/v1\/history\/(rooms|out-of-range)\?/, (route) => {
+    const { pathname, searchParams: query } = new URL(route.request().url());
+    const name = query.has("temperature_unit") ? "CSV" : pathname;
+    asked.add(`${name} ${query.get("floor")} ${query.get("from")} ${query.get("to")}`);
+    if (pathname.endsWith("out-of-range")) return route.continue();
+    return route.fulfill({ json: { ...axis, complete: true, rooms: [room("Shed", 21)] } });
+  });
+  await openView(page, "History");
+  await page.getByRole("combobox", { name: "Floor" }).selectOption("Annex, Floor 1");
+  // Summer time ended on this Sunday, so its week has 169 hours.
+  await page.locator("input[type=date]").fill("2026-10-25");
+  const { fromMs, toMs } = parsePeriod("2026-W43", "Europe/Berlin", FROM_MS) ?? assert.fail();
+  const selection = `Annex/1 ${new Date(fromMs).toISOString()} ${new Date(toMs).toISOString()}`;
+  const waitForRequest = (name: string) => until(name, () => asked.has(`${name} ${selection}`));
+
+  await waitForRequest("/v1/history/rooms");
+  await waitForRequest("/v1/history/out-of-range");
+  await page.getByRole("button", { name: "Download CSV" }).click();
+  await waitForRequest("CSV");
 });

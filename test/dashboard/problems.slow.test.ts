@@ -11,6 +11,7 @@ import { alertsFeature } from "#office/alerts/feature";
 import { problemTitle } from "#office/alerts/shared/title";
 import { nodesFeature } from "#office/nodes/feature";
 import { problemAt } from "#office/nodes/problems";
+import type { ReportDocument } from "#office/report/schemas";
 import { READY_RULES } from "#office/settings/shared/ready-rules";
 import { AS_ADMINISTRATOR } from "../support/api-harness.ts";
 import { node } from "../support/example-views.ts";
@@ -28,7 +29,8 @@ import {
   waitForText,
 } from "./chromium.ts";
 import { roomProblem } from "./fake-problems.ts";
-import { serveKitchen, serveSixRooms } from "./served-office.ts";
+import { serveReports } from "./fake-report.ts";
+import { serveDashboard, serveKitchen, serveSixRooms, startOffice } from "./served-office.ts";
 import { browser } from "./shared-browser.ts";
 import { openPage } from "./six-rooms.ts";
 
@@ -462,4 +464,30 @@ test('the headline shows an unknown type of problem, even if it is called "const
   const odd = { type: "constructor", figures: {}, text: "it is odd" };
   const alerts = [problemAt(node(1, "a"), odd), problemAt(node(2, "b"), odd)];
   assert.match(String(await show({ alerts })), /^[ab]: it is odd/);
+});
+
+test("the headline counts each room once, and the report shows a leak", {
+  skip,
+}, async (context) => {
+  const [pi] = await startOffice(context);
+  await pi.call("POST /v1/rooms", { name: "Lab" });
+  for (const room of ["kitchen", "lab"]) {
+    pi.measure(1_400, { room, kind: "co2", sensor: `${room}-air` });
+    pi.measure(28, { room, sensor: `${room}-wall` });
+  }
+  await pi.office.run(2 * 60_000);
+  const { port } = await serveDashboard(context, pi);
+  const { page } = await openPage(browser, context, port);
+  await waitForText(page.locator(".glance"), /^2 rooms are out of range/);
+  assert.doesNotMatch(await page.locator(".glance").innerText(), /stuffy|warm/);
+
+  pi.measure(1, { kind: "leak", sensor: "drain" });
+  await pi.office.run(5_000);
+  const report = await pi.office.wait(pi.call<ReportDocument>("GET /v1/report?period=this-week"));
+  await serveReports(page, [report]);
+  await openView(page, "Report");
+  await waitForText(page.locator(".critical-alerts"), /^Kitchen: There is a water leak\. This/);
+  await screenshot(page, "report-leak");
+  await page.setViewportSize({ width: 390, height: 800 });
+  await screenshot(page, "report-leak-phone");
 });

@@ -35,6 +35,11 @@ for (const language of LANGUAGE_CODES) {
       rooms: [{ room: "lab", name: "Lab", value: 0.5 }],
       other_rooms: 2,
     }));
-    findingSentences({ office: { data: 1 }, findings }, formats).forEach(assertComplete);
+    const report = { time_zone: "UTC", alerts: [], alerts_complete: true };
+    for (const hours of [0, null]) {
+      const office = { data: 1, too_warm_h: hours, bad_air_h: hours };
+      findingSentences({ ...report, office, findings }, formats).forEach(assertComplete);
+      findingSentences({ ...report, office, findings: [] }, formats).forEach(assertComplete);
+    }
   });
 }

@@ -124,7 +124,9 @@ test("other websites, unknown hosts and batches are refused", async (context) =>
 test("a caller's mistake is explained, but an internal error's details are only logged", async (context) => {
   const { pi, call, logged } = await serveLab(context);
   assert.match((await call("get_rooms", { room: "labs 2" })).text, /There is no room/);
-  assert.match((await call("get_rooms", { floor: "9" })).text, /no such floor/);
+  assert.match((await call("get_rooms", { floor: "9" })).text, /no rooms on this floor/);
+  assert.match((await call("get_report", { building: "Annex" })).text, /Annex/);
+  assert.match((await call("get_readings", { building: "Annex" })).text, /Annex/);
 
   context.mock.method(pi.use(roomsFeature), "list", () => assert.fail("secret inside"));
   assert.equal(

@@ -2,7 +2,7 @@
 // that offers such a name uses it, so that "last month" means the same everywhere.
 
 import { Temporal } from "temporal-polyfill";
-import type { Millis } from "./time.ts";
+import { MINUTE_MS, type Millis } from "./time.ts";
 import { localTime, timeOnDay } from "./week.ts";
 
 export type CalendarUnit = "day" | "week" | "month" | "year";
@@ -96,6 +96,15 @@ export function parsePeriod(text: string, zone: string, nowMs: Millis): Calendar
     };
   }
   return undefined;
+}
+
+/**
+ * Rounds both ends of a span down to a whole minute, which is the unit in which reports count. Each
+ * minute then belongs to exactly one of two spans that follow each other.
+ */
+export function toWholeMinutes(fromMs: Millis, toMs: Millis): readonly [Millis, Millis] {
+  const roundDown = (atMs: Millis) => Math.floor(atMs / MINUTE_MS) * MINUTE_MS;
+  return [roundDown(fromMs), roundDown(toMs)];
 }
 
 /** Returns the first day of a period, or undefined if the text names no period of this unit. */

@@ -2,8 +2,10 @@
 
 import type { TFunction } from "i18next";
 import { groupBy } from "#base/group-by";
+import { oncePer } from "#base/once-per";
 import type { RoomDocument } from "#office/rooms/schemas";
 import { floorKey } from "#office/rooms/shared/floor-key";
+import { filterByPlace, type PlaceNames } from "#office/rooms/shared/places";
 import { trueLast } from "../browser/sorting.ts";
 import type { Received } from "../connection/office.ts";
 import type { RowFilter } from "../table/columns.ts";
@@ -46,26 +48,50 @@ export function floorTitle(
     .join(", ");
 }
 
-/** Returns a table filter for one floor, or for a whole building, as in `?floor=Annex/*`. */
-export function floorFilter<Row extends { readonly room: RoomDocument }>(
-  floors: readonly Floor[],
-  t: TFunction<"common">,
-): RowFilter<Row> {
+/** A floor or a whole building that someone can choose. */
+interface PlaceChoice {
+  /** The value for the page's URL, as in `?floor=Annex/2` or `?floor=Annex/*`. */
+  readonly value: string;
+  readonly title: string;
+  /** The parameters that select the same rooms in the API. */
+  readonly place: { readonly floor?: string; readonly building?: string };
+}
+
+/** Returns a choice for each floor, and for each building that has several. */
+export function listPlaces(floors: readonly Floor[]): readonly PlaceChoice[] {
   const buildings = groupBy(floors, ({ rooms }) => rooms[0]?.building ?? "");
-  const options = [...buildings].flatMap(([building, buildingFloors]) => {
-    const floorOptions = buildingFloors.map(({ key, title }) => ({
+  return [...buildings].flatMap(([building, buildingFloors]): PlaceChoice[] => {
+    const floorChoices = buildingFloors.map(({ key, title }) => ({
       value: key || NO_FLOOR,
       title,
-      matches: ({ room }: Row) => floorKey(room) === key,
+      place: { floor: key },
     }));
 
     // Only offer a whole building if that differs both from a single floor and from the whole
     // office.
-    if (building === "" || buildingFloors.length === 1 || buildings.size === 1) return floorOptions;
-
-    const matches = ({ room }: Row) => room.building === building;
-    return [{ value: `${building}/*`, title: building, matches }, ...floorOptions];
+    if (building === "" || buildingFloors.length === 1 || buildings.size === 1) return floorChoices;
+    return [{ value: `${building}/*`, title: building, place: { building } }, ...floorChoices];
   });
+}
+
+/** Returns a table filter with the choices of `listPlaces`. */
+export function floorFilter<Row extends { readonly room: RoomDocument }>(
+  floors: readonly Floor[],
+  t: TFunction<"common">,
+): RowFilter<Row> {
+  // The rooms of a place are only looked up once its choice is used.
+  const keysIn = oncePer((place: PlaceNames) => {
+    const match = filterByPlace(
+      place,
+      floors.flatMap(({ rooms }) => rooms),
+    );
+    return new Set(match.type === "found" ? match.rooms.map(({ room }) => room) : []);
+  });
+  const options = listPlaces(floors).map(({ value, title, place }) => ({
+    value,
+    title,
+    matches: ({ room }: Row) => keysIn(place).has(room.room),
+  }));
 
   const allFloors = { value: "", title: t("allFloors"), matches: () => true };
   return { key: "floor", title: t("floors"), options: [allFloors, ...options] };

@@ -1,7 +1,6 @@
 // Loads a room's past activity, and shows it as bars below the room's chart: when the room was
 // heated, cooled and in use.
 
-import { PERIODS } from "#base/time/period-lengths";
 import type { ActivityDocument } from "#office/report/schemas";
 import { useRead } from "../connection/use-read.ts";
 import { Icon } from "../parts/icon.tsx";
@@ -24,7 +23,7 @@ type Period = Times["on"][number];
 
 /** Loads a room's past targets, comfort range, heating, cooling and use, if there is a room. */
 export function useActivity(room: string | undefined, period: ChartPeriod, everyMs: number) {
-  const { spanS } = PERIODS[period.length];
+  const { spanS } = period;
   // A chart that ends now also reports on last night, so the request must reach back that far.
   const requestedSpanS = period.endS === undefined ? Math.max(spanS, NIGHT_AGO_S_MAX) : spanS;
   const query = new URLSearchParams({

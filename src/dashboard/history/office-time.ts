@@ -38,6 +38,15 @@ function toInstant(localS: number, clock: Clock): number {
   return localS - offsetS;
 }
 
+/**
+ * Moves a time forwards or backwards by the length of a period. Whole days are counted on the
+ * office's clocks, so a week that ends at midnight also begins at midnight when the clocks change.
+ */
+export function addLength(atS: number, lengthS: number, clock: Clock): number {
+  if (lengthS % DAY_S !== 0) return atS + lengthS;
+  return toInstant(toLocalTime(atS, clock) + lengthS, clock);
+}
+
 /** Returns the instants in a span at which the office's clocks show a multiple of `stepS`. */
 export function roundTimes([fromS, toS]: ChartSpan, stepS: number, clock: Clock): number[] {
   const first = Math.ceil((toLocalTime(fromS, clock) - FIRST_MONDAY_S) / stepS);

@@ -1,31 +1,36 @@
 // Finds out how long each room was outside its comfort range. The History page uses the report's
 // figures for this, so that both pages agree.
 
-import { DAY_MS } from "#base/time/time";
 import type { OfficeHistoryDocument } from "#office/history/schemas";
 import type { OutOfRangeDocument } from "#office/report/schemas";
 import { COUNTED_LIMITS, limitSentences } from "#office/report/shared/limits";
 import { ACTIVITY_DAYS_MAX } from "#office/report/shared/period";
 import { useRead } from "../connection/use-read.ts";
 import { useLocale } from "../texts/locale.ts";
+import { DAY_S } from "./office-time.ts";
+import type { ChartPeriod } from "./period.tsx";
+
+/** How long the History page waits before it reloads the history and these figures. */
+export const REFRESH_MS = 300_000;
 
 /**
- * Loads the figures for a history's period. Returns the state of the request, and the function
+ * Loads the figures for a history's `selection`. Returns the state of the request, and the function
  * `hoursIn`, which gives a room's hours out of range if they are known. The function itself is
  * undefined if there are no figures for this measurement or period. `limits` states the limits.
  */
-export function useHoursOutOfRange(history: OfficeHistoryDocument, spanS: number) {
-  const { kind, to } = history;
-  // The history begins with a whole step, so it is slightly longer than the chosen period.
-  const from = new Date(Date.parse(to) - spanS * 1_000).toISOString();
+export function useHoursOutOfRange(
+  history: OfficeHistoryDocument,
+  selection: string,
+  { spanS }: ChartPeriod,
+) {
+  const { kind } = history;
   const { format } = useLocale();
-  const isTooLong = Date.parse(to) - Date.parse(from) > ACTIVITY_DAYS_MAX * DAY_MS;
+  const isTooLong = spanS > ACTIVITY_DAYS_MAX * DAY_S;
   const counted = isTooLong ? [] : COUNTED_LIMITS.filter((limit) => limit.kind === kind);
 
-  const path = `/v1/history/out-of-range?${new URLSearchParams({ from, to })}`;
-  const read = useRead<OutOfRangeDocument>(path, {
+  const read = useRead<OutOfRangeDocument>(`/v1/history/out-of-range?${selection}`, {
+    everyMs: REFRESH_MS,
     isPaused: counted.length === 0,
-    keepsPrevious: true,
   });
   if (counted.length === 0 || read.data?.rooms?.length === 0) return { read, hoursIn: undefined };
 

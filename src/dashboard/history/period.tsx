@@ -9,11 +9,18 @@ import { nodeNowMs } from "../browser/node-clock.ts";
 import { Segmented } from "../parts/controls.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { useLocale, useTexts } from "../texts/locale.ts";
+import { addLength } from "./office-time.ts";
 
-export interface ChartPeriod {
+/** The period as someone has chosen it. */
+interface ChosenPeriod {
   readonly length: keyof typeof PERIODS;
   /** The end in Unix seconds. If it is undefined, the chart ends now and keeps moving. */
   readonly endS?: number | undefined;
+}
+
+export interface ChartPeriod extends ChosenPeriod {
+  /** The exact length in seconds, which every request about the period must use. */
+  readonly spanS: number;
 }
 
 /** Earlier dates are ignored, because the field reports the years 2, 20 and 202 during typing. */
@@ -24,26 +31,29 @@ const LENGTHS = Object.keys(PERIODS) as readonly ChartPeriod["length"][];
 /** Returns the URL's period, as in `?period=week&until=2026-12-21T23:00:00Z`, and its setter. */
 export function useChartPeriod(defaultLength: ChartPeriod["length"] = "day") {
   const query = useQuery();
+  const { format } = useLocale();
   const length = LENGTHS.find((candidate) => candidate === query.get("period")) ?? defaultLength;
   const endMs = Date.parse(query.get("until") ?? "");
   const endS = endMs >= Date.parse(FIRST_DAY) && endMs < nodeNowMs() ? endMs / 1_000 : undefined;
-  const period = useMemo((): ChartPeriod => ({ length, endS }), [length, endS]);
+  const usualS = PERIODS[length].spanS;
+  const spanS = endS === undefined ? usualS : Math.round(endS - addLength(endS, -usualS, format));
+  const period = useMemo((): ChartPeriod => ({ length, endS, spanS }), [length, endS, spanS]);
 
   // An empty value removes the parameter from the URL.
-  const choose = (next: ChartPeriod) =>
+  const choose = (next: ChosenPeriod) =>
     setQuery({ ...formatPeriod(next), ...(next.length === defaultLength && { period: "" }) });
   return [period, choose] as const;
 }
 
 /** Returns the query parameters with which another page shows the same period. */
-export function formatPeriod({ length, endS }: ChartPeriod): Record<string, string> {
+export function formatPeriod({ length, endS }: ChosenPeriod): Record<string, string> {
   const until = endS ? new Date(endS * 1_000).toISOString().replace(".000", "") : "";
   return { period: length, until };
 }
 
 interface Props {
   readonly period: ChartPeriod;
-  onChange(period: ChartPeriod): void;
+  onChange(period: ChosenPeriod): void;
 }
 
 /** Lets the user choose the period's length and last day, or step to the previous or next one. */
@@ -87,12 +97,12 @@ export function PeriodChoice({ period, onChange }: Props) {
         onSelect={(length) => onChange({ ...period, length })}
       />
       <div>
-        <StepButton to="previous" onClick={() => endAt(endS - spanS)} />
+        <StepButton to="previous" onClick={() => endAt(addLength(endS, -spanS, format))} />
         {dateField}
         <StepButton
           to="next"
           disabled={period.endS === undefined}
-          onClick={() => endAt(endS + spanS)}
+          onClick={() => endAt(addLength(endS, spanS, format))}
         />
       </div>
     </div>

@@ -2,7 +2,6 @@
 // each room gets its own row with a small chart, called a strip. All strips share one time axis.
 
 import { useMemo, useState } from "preact/hooks";
-import { PERIODS } from "#base/time/period-lengths";
 import type { OfficeHistoryDocument } from "#office/history/schemas";
 import { useQueryChoice } from "../browser/address.ts";
 import { ReadFailure } from "../connection/read-status.tsx";
@@ -45,12 +44,14 @@ const LABEL_SHARE_MAX = { weekday: 0.97, time: 0.88, date: 0.88 };
 
 interface Props {
   readonly history: OfficeHistoryDocument;
+  /** The query parameters with the period and the place of `history`. */
+  readonly selection: string;
   readonly period: ChartPeriod;
   readonly presentRooms: ReadonlySet<string>;
 }
 
 /** Shows a row for each room. Pointing at a time shows the values of all rooms at that time. */
-export function RoomStrips({ history, period, presentRooms }: Props) {
+export function RoomStrips({ history, selection, period, presentRooms }: Props) {
   const { format } = useLocale();
   const tCommon = useTexts("common");
   const t = useTexts("compare");
@@ -63,7 +64,7 @@ export function RoomStrips({ history, period, presentRooms }: Props) {
     [history, format],
   );
 
-  const { read, hoursIn, limits } = useHoursOutOfRange(history, PERIODS[period.length].spanS);
+  const { read, hoursIn, limits } = useHoursOutOfRange(history, selection, period);
   const hasHoursOutside = hoursIn !== undefined;
   const [order, setOrder] = useQueryChoice("sort", ORDERS, hasHoursOutside ? "outside" : "name");
   const rank = RANKS[order];

@@ -11,7 +11,8 @@ import type { Formats } from "#base/language/formats";
 import type { CalendarPeriod } from "#base/time/period";
 import { localDate } from "#base/time/week";
 import type { ReportDocument } from "#office/report/schemas";
-import { findingSentences } from "#office/report/shared/findings";
+import { alertSentences } from "#office/report/shared/alert-sentences";
+import { figureSentences } from "#office/report/shared/findings";
 import { parseReportPeriod } from "#office/report/shared/period";
 import { floorsCalled } from "#office/rooms/shared/floor-key";
 import { nodeNowMs } from "../browser/node-clock.ts";
@@ -193,8 +194,15 @@ function Contents({ report, presentRooms }: FiguresProps) {
     ...found,
     rooms: found.rooms.map((room) => ({ ...room, name: roomText(room.room, room.name) })),
   }));
-  const sentences = findingSentences({ ...report, findings }, format.formats);
-  if (!report.office.data) return <EmptyState icon="report" title={sentences.join(" ")} />;
+  const sentences = figureSentences({ ...report, findings }, format.formats);
+  if (!report.office.data) {
+    return (
+      <>
+        <CriticalAlerts report={report} />
+        <EmptyState icon="report" title={sentences.join(" ")} />
+      </>
+    );
+  }
 
   const items = sentences.map((sentence, index) => {
     const type = findings[index]?.type;
@@ -210,10 +218,24 @@ function Contents({ report, presentRooms }: FiguresProps) {
 
   return (
     <>
+      <CriticalAlerts report={report} />
       <ol class="findings">{items}</ol>
       <Figures report={report} presentRooms={presentRooms} />
       <p class="note">{[...limitSentences(report.rooms, format), tReport("method")].join(" ")}</p>
     </>
+  );
+}
+
+function CriticalAlerts({ report }: { readonly report: ReportDocument }) {
+  const sentences = alertSentences(report, useLocale().format.formats);
+  if (sentences.length === 0) return null;
+
+  return (
+    <ul class="critical-alerts">
+      {sentences.map((sentence) => (
+        <li key={sentence}>{sentence}</li>
+      ))}
+    </ul>
   );
 }
 

@@ -95,6 +95,7 @@ function troubleParts(office: LiveOffice, problems: ProblemList, locale: Locale)
   );
   const allAlerts = troublePart(t("problemCount", { count: problems.length }), PROBLEMS_HREF);
   const offline = countUnreportedPis(office, problems);
+  const discomforts = discomfortParts(rooms, t);
   const offlinePis = troublePart(t("severalProblems.pi-offline", { count: offline }), "#/pis");
 
   // The order of urgency is: critical alerts, warnings from the office's rules, offline Pis, other
@@ -104,7 +105,7 @@ function troubleParts(office: LiveOffice, problems: ProblemList, locale: Locale)
     ...nameAll(warnings.filter((problem) => isOfType(problem, "rule"))),
     ...(offline > 0 ? [offlinePis] : []),
     ...nameAll(warnings.filter((problem) => !isOfType(problem, "rule") && !canWait(problem))),
-    ...discomfortParts(rooms, t),
+    ...discomforts,
     ...nameAll(warnings.filter(canWait)),
     ...infos.map((part): GlancePart => ({ ...part, tone: "info" })),
   ];
@@ -121,11 +122,11 @@ function troubleParts(office: LiveOffice, problems: ProblemList, locale: Locale)
   const omitted = parts.slice(named.length);
   if (omitted.length === 0) return named;
 
-  const count = rooms.length;
-  const total = omitted.some(({ tone, href }) => tone === "critical" || href === PROBLEMS_HREF)
-    ? allAlerts
-    : troublePart(t("outOfRange.total", { count }), withQuery("#/", { show: "out-of-range" }));
-  return [...named, total];
+  if (omitted.some(({ tone, href }) => tone === "critical" || href === PROBLEMS_HREF)) {
+    return [...named, allAlerts];
+  }
+  // The total replaces the rooms that were named, which would otherwise be counted twice.
+  return [...named.filter((part) => !discomforts.includes(part)), totalPart(rooms, t)];
 }
 
 /**
@@ -140,8 +141,14 @@ function nameCriticalAlerts(problems: ProblemList, locale: Locale): GlancePart[]
   return parts.filter(({ text }, index) => parts.findIndex((part) => part.text === text) === index);
 }
 
-/** Names a single room, as in "Lab is stuffy", and counts several, as in "2 rooms are stuffy". */
+/**
+ * Names a single room, as in "Lab is stuffy", and counts several, as in "2 rooms are stuffy". If the
+ * counts would add up to more rooms than are affected, it only gives the total.
+ */
 function discomfortParts(rooms: readonly RoomDocument[], t: TFunction<"common">): GlancePart[] {
+  const hasOverlap = rooms.some((room) => room.out_of_range.length > 1);
+  if (hasOverlap && rooms.length > 1) return [totalPart(rooms, t)];
+
   return DISCOMFORTS.flatMap((discomfort) => {
     const affected = rooms.filter((room) => room.out_of_range.includes(discomfort));
     const count = affected.length;
@@ -152,6 +159,10 @@ function discomfortParts(rooms: readonly RoomDocument[], t: TFunction<"common">)
       troublePart(t(`roomOutOfRange.${discomfort}`, { name: roomName(room) }), roomHref(room)),
     );
   });
+}
+
+function totalPart({ length: count }: readonly RoomDocument[], t: TFunction<"common">): GlancePart {
+  return troublePart(t("outOfRange.total", { count }), withQuery("#/", { show: "out-of-range" }));
 }
 
 function troublePart(text: string, href: string): GlancePart {

@@ -33,7 +33,7 @@ export async function* calculateRows(
 
     const key = `${batch.room} ${batch.device}`;
     const rows = [...(unfinished.get(key)?.rows ?? [])];
-    addToSteps(rows, batch.rows, query, query.fromMs);
+    addToSteps(rows, batch.rows, query, query.sinceMs);
 
     // The last row may continue on the next day.
     unfinished.set(key, { ...batch, rows: rows.slice(-1) });
@@ -55,7 +55,7 @@ async function* readDays(
     await cache.giveWay();
     const endMs = dayMs + DAY_MS;
     const summaries = await cache.read([dayMs, Math.min(endMs, summarisedUntilMs)]);
-    const span = [Math.max(dayMs, query.fromMs), Math.min(endMs, query.toMs)] as const;
+    const span = [Math.max(dayMs, query.sinceMs), Math.min(endMs, query.toMs)] as const;
 
     for (const room of query.rooms) {
       const day = summaries.get(room);
@@ -77,14 +77,15 @@ async function* readDays(
 }
 
 /** Yields the UTC days of a period, except those before the history began. */
-function* listDays({ context }: ReportSources, { fromMs, toMs }: CalculatedQuery) {
+function* listDays({ context }: ReportSources, query: CalculatedQuery) {
   const history = context.use(historyFeature);
   const nowMs = context.clock.wallMs();
   const { since } = history.space();
   // The latest readings may not have been stored yet, so yesterday and today always count.
   const sinceMs = Math.min(nowMs - DAY_MS, since === null ? Infinity : Date.parse(since));
 
-  for (let dayMs = Math.floor(fromMs / DAY_MS) * DAY_MS; dayMs < toMs; dayMs += DAY_MS) {
+  const firstMs = Math.floor(query.sinceMs / DAY_MS) * DAY_MS;
+  for (let dayMs = firstMs; dayMs < query.toMs; dayMs += DAY_MS) {
     // A summary can outlast its readings.
     const mayBeSaved = dayMs >= nowMs - REPORT_DAYS * DAY_MS;
     if (dayMs + DAY_MS > sinceMs || (mayBeSaved && history.days.saved(dayMs))) yield dayMs;

@@ -5,7 +5,8 @@ import { stringify } from "csv-stringify/sync";
 import * as v from "valibot";
 import { type Degrees, fromCelsius } from "#base/language/degrees";
 import { textCell } from "#base/text/csv-cell";
-import { MINUTE_MS } from "#base/time/time";
+import { toWholeMinutes } from "#base/time/period";
+import { audienceOf } from "#feature/caller";
 import type { FeatureContext } from "#feature/feature";
 import { described, optionalField, temperatureUnitParameter, textParameter } from "#feature/fields";
 import { type Encoded, type Operation, operation } from "#feature/operation";
@@ -18,6 +19,7 @@ import { chartPeriodFields, DEFAULT_SPAN_MS } from "../history/operations.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { knownRoom } from "../rooms/room-of-request.ts";
 import { type PeriodQuery, parseSpan } from "../settings/period.ts";
+import { addAlerts } from "./period-alerts.ts";
 import type { Reports } from "./reports.ts";
 import { activitySchema, outOfRangeSchema, type ReportDocument, reportSchema } from "./schemas.ts";
 import { ACTIVITY_DAYS_MAX, PERIOD_PATTERN } from "./shared/period.ts";
@@ -82,7 +84,10 @@ export const reportOperations: readonly Operation<Reports>[] = [
     },
     run: async ({ query: { temperature_unit, ...reportQuery }, caller, context }, reports) => {
       // `soFar` only waits briefly, and returns the progress if the report isn't ready by then.
-      if (!wantsCsv(caller)) return reports.soFar(reportQuery);
+      if (!wantsCsv(caller)) {
+        const report = await reports.soFar(reportQuery);
+        return addAlerts(report, reportQuery, audienceOf(caller), context);
+      }
 
       const { degrees } = csvFormat(context, temperature_unit);
       const report = await reports.complete(reportQuery);
@@ -96,10 +101,10 @@ export const reportOperations: readonly Operation<Reports>[] = [
   }),
 ];
 
-/** Returns the period of a request, extended to whole minutes. */
+/** Returns the period of a request, in whole minutes. */
 function parseMinuteSpan(period: PeriodQuery, context: FeatureContext): Span {
   const { fromMs, toMs } = parseSpan(period, context, DEFAULT_SPAN_MS);
-  return [Math.floor(fromMs / MINUTE_MS) * MINUTE_MS, Math.ceil(toMs / MINUTE_MS) * MINUTE_MS];
+  return toWholeMinutes(fromMs, toMs);
 }
 
 /**

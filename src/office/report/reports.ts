@@ -6,6 +6,7 @@ import { Formats } from "#base/language/formats";
 import { refusalIn } from "#base/problems/refusals";
 import type { Service } from "#base/service";
 import { atMost } from "#base/time/deadline";
+import { toWholeMinutes } from "#base/time/period";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { FeatureContext, PlaceQuery } from "#feature/feature";
 import { instant } from "#feature/fields";
@@ -24,10 +25,11 @@ import { settingsFeature } from "../settings/feature.ts";
 import { activityOf } from "./activity.ts";
 import { calculateRows } from "./calculated-rows.ts";
 import { DayCache } from "./day-cache.ts";
+import { addAlerts } from "./period-alerts.ts";
 import { findSummaryEnd, ReportJob, type ReportQuery } from "./report-job.ts";
 import * as schemas from "./schemas.ts";
 import { Terms } from "./setting-history.ts";
-import { reportSummary, temperatureLines } from "./shared/findings.ts";
+import { MESSAGE_ALERTS_MAX, reportSummary, temperatureLines } from "./shared/findings.ts";
 import { limitSentences } from "./shared/limits.ts";
 import { ACTIVITY_DAYS_MAX } from "./shared/period.ts";
 
@@ -134,9 +136,8 @@ export class Reports implements Service, ExportSource {
   async roomsDuring([fromMs, toMs]: Span): Promise<RoomFigures> {
     if (toMs - fromMs > ACTIVITY_DAYS_MAX * DAY_MS) return NO_FIGURES;
 
-    const span = [fromMs - (fromMs % MINUTE_MS), toMs - (toMs % MINUTE_MS)] as const;
     try {
-      return await this.soFar({ span });
+      return await this.soFar({ span: toWholeMinutes(fromMs, toMs) });
     } catch (error) {
       if (error instanceof Refused) return NO_FIGURES;
       throw error;
@@ -172,8 +173,8 @@ export class Reports implements Service, ExportSource {
   calculate(query: CalculatedQuery): CalculatedRows {
     const { context, terms, cache } = this;
     const endMs = findSummaryEnd(context);
-    const toMs = Math.min(query.toMs - (query.toMs % MINUTE_MS), endMs);
-    const span = [query.fromMs, toMs] as const;
+    const span = toWholeMinutes(query.sinceMs, Math.min(query.toMs, endMs));
+    const [, toMs] = span;
     const isComplete = cache.isComplete(span);
     const isIntact = this.history.watchReads();
 
@@ -194,10 +195,12 @@ export class Reports implements Service, ExportSource {
     return job.document;
   }
 
-  /** Returns last week's findings and temperatures as plain text, in the office's language. */
+  /** Returns last week's alerts, findings and temperatures as text, in the office's language. */
   async summary(): Promise<string> {
     const job = new ReportJob(this.context, this.cache, this.terms, {});
     await job.done;
+    // Anyone may be reading the destination's channel.
+    const report = addAlerts(job.document, {}, "restricted", this.context);
 
     const {
       language = "en",
@@ -205,10 +208,11 @@ export class Reports implements Service, ExportSource {
       temperature_unit: degrees = "C",
     } = this.context.use(settingsFeature).now.office;
     const formats = new Formats(language, locale);
-    const limits = limitSentences(job.document.rooms, { formats, degrees });
-    const temperatures = temperatureLines(job.document.rooms, formats, degrees);
-    const text = [reportSummary(job.document, formats), ...limits, ...temperatures].join("\n");
-    if (job.document.complete) return text;
+    const limits = limitSentences(report.rooms, { formats, degrees });
+    const temperatures = temperatureLines(report.rooms, formats, degrees);
+    const findings = reportSummary(report, formats, MESSAGE_ALERTS_MAX);
+    const text = [findings, ...limits, ...temperatures].join("\n");
+    if (report.complete) return text;
 
     const why = explainIncomplete(this.history.space());
     return `${refusalIn(language, why)}\n${text}`;

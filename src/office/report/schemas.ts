@@ -1,7 +1,17 @@
 // The API documents of the report, and of the activity that is drawn behind a room's chart.
 
 import * as v from "valibot";
-import { complete, described, list, roomFields, time, wholeNumber, word } from "#feature/fields";
+import {
+  complete,
+  described,
+  list,
+  optionalField,
+  roomFields,
+  time,
+  wholeNumber,
+  word,
+} from "#feature/fields";
+import { resolvedAlertSchema } from "../alerts/schemas.ts";
 
 /** A number in the report, which is null if no sensor measured it. Fractions range from 0 to 1. */
 const figure = (description: string) => described(v.nullable(v.number()), description);
@@ -139,6 +149,12 @@ export const reportFindingSchema = v.object({
   other_rooms: described(wholeNumber, "The number of other rooms that the finding applies to."),
 });
 
+const reportAlertSchema = v.object({
+  ...v.omit(resolvedAlertSchema, ["episode", "reported_by", "reported_by_names", "effects"])
+    .entries,
+  resolved_at: described(v.nullable(time), "When the alert was resolved, or null if it wasn't."),
+});
+
 export const reportSchema = v.object({
   period: described(v.string(), "A week such as 2026-W51, or a month such as 2026-12."),
   previous: v.string(),
@@ -163,6 +179,14 @@ export const reportSchema = v.object({
       "measured nothing in the period.",
   ),
   limits_used: limitsUsed,
+  alerts: optionalField(
+    list(reportAlertSchema),
+    "The critical alerts that fired during the period, oldest first. They come before all findings.",
+  ),
+  alerts_complete: optionalField(
+    v.boolean(),
+    "False if alerts may be missing, because only a limited number of past alerts is kept.",
+  ),
   findings: described(list(reportFindingSchema), "The three most important findings."),
   office: described(reportFiguresSchema, "The combined figures for all rooms in the report."),
   days: described(
@@ -185,6 +209,7 @@ export const reportSchema = v.object({
 });
 
 export type ReportDocument = v.InferOutput<typeof reportSchema>;
+export type ReportAlert = v.InferOutput<typeof reportAlertSchema>;
 export type ReportLimits = v.InferOutput<typeof reportLimitsSchema>;
 export type ReportFigures = v.InferOutput<typeof reportFiguresSchema>;
 export type ReportFinding = v.InferOutput<typeof reportFindingSchema>;

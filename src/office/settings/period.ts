@@ -2,8 +2,9 @@
 // settings because dates and local times depend on the office's time zone.
 
 import { parseDuration } from "#base/time/duration";
-import { DAY_MS, type Millis, SECOND_MS } from "#base/time/time";
-import { localTime, minuteOf, timeOnDay } from "#base/time/week";
+import { parsePeriod } from "#base/time/period";
+import { type Millis, SECOND_MS } from "#base/time/time";
+import { minuteOf, timeOnDay } from "#base/time/week";
 import type { FeatureContext } from "#feature/feature";
 import { parseInstant, periodFields } from "#feature/fields";
 import { type ListFilter, Refused } from "#feature/operation";
@@ -14,7 +15,6 @@ export interface PeriodQuery {
   readonly to?: string;
 }
 
-const DATE = /^\d{4}-\d\d-\d\d$/;
 /** Captures the date, time and seconds of "2026-11-21 08:00:30". Only "08:00" is required. */
 const LOCAL_TIME = /^(?:(\d{4}-\d\d-\d\d)[T ])?((?:[01]?\d|2[0-3]):[0-5]\d)(?::([0-5]\d))?$/;
 
@@ -22,7 +22,8 @@ const LOCAL_TIME = /^(?:(\d{4}-\d\d-\d\d)[T ])?((?:[01]?\d|2[0-3]):[0-5]\d)(?::(
  * Returns the start or end of a period in Unix milliseconds, or undefined unless the text has one
  * of these forms:
  * - an RFC 3339 time
- * - a date in `zone`, which means the start of that day in `from`, and its end in `to`
+ * - a period of the calendar, such as "2026-11-21" or "last-month", which means its start in `from`,
+ *   and its end in `to`
  * - a local time in `zone`, such as "2026-11-21 08:00", with or without seconds
  * - a local time today, such as "08:00"
  * - a duration before now, such as "-2h"
@@ -38,20 +39,12 @@ export function parseBound(
     return agoMs === undefined ? undefined : Math.floor(nowMs - agoMs);
   }
 
-  const isDate = DATE.test(text);
-  const match = LOCAL_TIME.exec(isDate ? `${text} 00:00` : text);
-  if (match === null) return parseInstant(text);
+  const match = LOCAL_TIME.exec(text);
+  if (match === null) return parseInstant(text) ?? parsePeriod(text, zone, nowMs)?.[`${bound}Ms`];
 
-  const today = localTime(zone, nowMs).date;
-  const [, date = today, time = "", seconds = 0] = match;
-  const dateMs = Date.parse(date);
-  // Reject dates that don't exist. `Date.parse` turns February 30 into a day in March.
-  if (Number.isNaN(dateMs) || localTime("UTC", dateMs).date !== date) return undefined;
-
-  let daysFromToday = (dateMs - Date.parse(today)) / DAY_MS;
-  // The end of a day is 00:00 on the next day.
-  if (isDate && bound === "to") daysFromToday += 1;
-  return timeOnDay(zone, nowMs, daysFromToday, minuteOf(time)) + Number(seconds) * SECOND_MS;
+  const [, date = "today", time = "", seconds = 0] = match;
+  const day = parsePeriod(date, zone, nowMs);
+  return day && timeOnDay(zone, day.fromMs, 0, minuteOf(time)) + Number(seconds) * SECOND_MS;
 }
 
 /**

@@ -155,7 +155,7 @@ test("a report says that it lacks readings that came back after its minutes expi
   const answer = await office.wait(lab.call<AnswerDocument>(`GET /v1/ask?${question}`));
   assert.equal(answer.complete, false, answer.answer);
 
-  const period = { fromMs: dayMs, toMs: dayMs + DAY_MS, stepMs: HOUR_MS };
+  const period = { fromMs: dayMs, sinceMs: dayMs, toMs: dayMs + DAY_MS, stepMs: HOUR_MS };
   const rows = lab.use(reportFeature).calculate({ kind: "use", rooms: ["lab"], ...period });
   assert.equal(rows.isComplete, false);
 });

@@ -74,6 +74,21 @@ test("old imports have minutes, empty years cost nothing, and all steps cover th
   }
 });
 
+test("a step never changes the period of an export, whose first and last rows are shorter", async (t) => {
+  const { readRows, importValues } = await startLab(t, "Europe/Berlin");
+  await importValues("2025-03-03T08:00:00Z", [10, 10, ...Array(9).fill(20), 30, 30]);
+  const period = "from=2025-03-03T09:20&to=2025-03-03T10:50";
+
+  for (const path of [LAB, ALL_ROOMS]) {
+    for (const step of ["10s", "1min", "7min", "1h", "6h", "1d", "7d"]) {
+      const rows = await readRows(`${path}&${period}&step=${step}`);
+      const totalS = rows.reduce((sum, { duration_s }) => sum + Number(duration_s), 0);
+      assert.deepEqual([rows[0]?.time, totalS], ["2025-03-03T09:20:00+01:00", 90 * 60], step);
+      assert.deepEqual([...new Set(rows.flatMap(({ min, max }) => [min, max]))], ["20"], step);
+    }
+  }
+});
+
 for (const [zone, midnight, hours] of [
   ["Europe/Berlin", "2025-03-30T00:00:00+01:00", 23],
   ["America/Chicago", "2025-11-02T00:00:00-05:00", 25],

@@ -147,7 +147,8 @@ async function calculateWeek(
     cache: { giveWay: async () => {}, read: async () => summaries },
   } as unknown as ReportSources;
 
-  const whole = { rooms, fromMs: MONDAY_MS, toMs, stepMs: 7 * DAY_MS, ...query };
+  const { fromMs = MONDAY_MS } = query;
+  const whole = { rooms, fromMs, sinceMs: fromMs, toMs, stepMs: 7 * DAY_MS, ...query };
   const found: Record<string, number[][]> = {};
   for await (const { room, device, rows } of calculateRows(sources, whole, toMs)) {
     const name = device === undefined ? room : `${room}/${device}`;

@@ -24,8 +24,8 @@ async function measureMonday(t: TestContext) {
     await pass(office, MINUTE_MS);
   }
 
-  const addUp = async (query: string) => {
-    const request = pi.call<string>(`GET /v1/history?from=1970-01-02&${query}`, undefined, CSV);
+  const addUp = async (query: string, from = "1970-01-02") => {
+    const request = pi.call<string>(`GET /v1/history?from=${from}&${query}`, undefined, CSV);
     const rows = parse<Record<string, string>>(await office.wait(request), { columns: true });
     const amounts = rows.map(({ value, unit, duration_s }) =>
       unit === "kWh" ? Number(value) : (Number(value) * Number(duration_s)) / 3_600,
@@ -45,6 +45,14 @@ test("exported use and energy match the report at any step, and after the minute
     for (const step of ["10s", "7m", "1h", "1d", "7d"]) {
       assert.equal(await addUp(`step=${step}&room=lab&kind=use`), used_h);
       assert.equal(await addUp(`step=${step}&room=lab&kind=consumption`), energy_kwh);
+
+      // A step doesn't move the start of the period.
+      const from = "2026-01-05T08:15:00Z";
+      assert.equal(await addUp(`step=${step}&room=lab&kind=use`, from), 0.25);
+      assert.equal(
+        await addUp(`step=${step}&device=plug&kind=consumption&to=2026-01-05T08:45:00Z`, from),
+        0.15,
+      );
     }
     assert.equal(await addUp("room=lab&kind=use_all_hours"), 0.75);
     assert.equal(await addUp("device=meter&kind=consumption"), 0.6);

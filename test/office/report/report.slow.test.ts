@@ -358,7 +358,8 @@ test("a name can't inject a formula into the CSV, or a replacement pattern into 
 
   const room = { room: "odd", name: "$&", value: 12.4 };
   const cold = { type: "too-cold", unit: "h", rooms: [room] } as const;
-  const report = { office: { data: 1 }, findings: [{ ...cold, other_rooms: 2 }] };
+  const office = { data: 1, too_warm_h: 0, bad_air_h: null };
+  const report = { time_zone: "UTC", office, findings: [{ ...cold, other_rooms: 2 }] };
   const t = textsIn("en", "findings");
   const [sentence] = findingSentences(report, new Formats("en"));
   assert.equal(

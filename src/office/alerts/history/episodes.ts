@@ -10,6 +10,7 @@ import type { Severity } from "#base/problems/order";
 import { type Problem, problemOf } from "#base/problems/problem";
 import type { Millis } from "#base/time/time";
 import { compareTexts } from "#mesh/protocol/crdt/lattice";
+import type { Replica } from "#mesh/protocol/replica/replica";
 import { ofTables } from "#mesh/tables/cached";
 import { faultOfRecord } from "../../nodes/fault-record.ts";
 import { type EpisodeRecord, episodeTable } from "../tables.ts";
@@ -107,6 +108,31 @@ export const resolvedEpisodes = ofTables([episodeTable], (replica): readonly Res
   );
   return merged.filter((episode) => kept.has(episode));
 });
+
+/**
+ * Returns the time from which the history surely has all wanted episodes of a severity. Wherever a
+ * limit has been reached, episodes before that time may have been dropped.
+ */
+export function findCompleteSinceMs(
+  replica: Replica,
+  severity: Severity,
+  isWanted: (episode: Episode) => boolean,
+): Millis {
+  const resolved = resolvedEpisodes(replica);
+  const byAlert = [...groupBy(resolved, ({ alert }) => alert.id).values()];
+  const oldest = byAlert
+    .filter((episodes) => episodes.length >= EPISODES_PER_ALERT_MAX && episodes.some(isWanted))
+    .map((episodes) => episodes.at(-1)?.startMs ?? 0);
+
+  const ofSeverity = resolved.filter(({ alert }) => alert.severity === severity);
+  if (ofSeverity.length >= HISTORY_MAX[severity]) {
+    // The last episode of an alert can outlast newer ones, so its age says nothing about them.
+    const latest = new Set(byAlert.map(([last]) => last));
+    const droppedNext = ofSeverity.findLast((episode) => !latest.has(episode)) ?? ofSeverity[0];
+    oldest.push(droppedNext?.endMs ?? 0);
+  }
+  return Math.max(0, ...oldest);
+}
 
 /** Turns the ended rows of one alert, oldest first, into episodes that don't overlap. */
 function mergeOverlaps(rows: readonly EpisodeRow[]): ResolvedEpisode[] {

@@ -72,6 +72,8 @@ export interface SpaceParts extends GrowthParts {
   readonly self: NodeId;
   readonly segments: SegmentStore;
   readonly clocks: OriginClocks;
+  /** Returns the start of an origin's oldest span that the retention keeps. */
+  keptFromMs(origin: NodeId, tier: Tier): Millis;
 }
 
 export class Space {
@@ -194,7 +196,7 @@ export class Space {
 
     return {
       since: timeOf(Math.min(hour, minutesMs)),
-      minutes_since: timeOf(this.skipDeletedDays(minutesMs)),
+      minutes_since: timeOf(this.skipLostDays(minutesMs)),
       used_bytes: bytes,
       max_bytes: capacity,
       ...this.outlook(bytes, capacity),
@@ -202,15 +204,21 @@ export class Space {
   }
 
   /**
-   * Moves a time past the last day whose minutes were deleted. This node may still have its own
-   * minutes of such a day, but those of other rooms are gone.
+   * Moves a time past the last day whose minutes have expired or were deleted. Some minutes of
+   * such a day may remain, such as the last ones of a removed Pi, but those of other rooms are gone.
    */
-  private skipDeletedDays(fromMs: Millis): Millis {
-    const nowMs = this.parts.clock.wallMs();
+  private skipLostDays(fromMs: Millis): Millis {
+    const { clock, index, keptFromMs } = this.parts;
+    const nowMs = clock.wallMs();
+    const origins = new Set([...index.all()].map(({ name }) => name.origin));
+    // A start in the future comes from a clock that was wrong.
+    const kept = [...origins]
+      .map((origin) => keptFromMs(origin, "minute"))
+      .filter((startMs) => startMs < nowMs);
     const days = this.deletedSpans.filter(
       ({ tier, startMs }) => tier === "minute" && startMs < nowMs,
     );
-    return Math.max(fromMs, ...days.map(({ startMs }) => startMs + PLANS.minute.spanMs));
+    return Math.max(fromMs, ...kept, ...days.map(({ startMs }) => startMs + PLANS.minute.spanMs));
   }
 
   private outlook(

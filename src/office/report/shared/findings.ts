@@ -5,7 +5,11 @@ import { type Degrees, fromCelsius } from "#base/language/degrees";
 import type { Formats } from "#base/language/formats";
 import { textsIn } from "#base/language/translate";
 import { localDate } from "#base/time/week";
-import type { ReportDocument, ReportFinding } from "../schemas.ts";
+import type { ReportDocument, ReportFigures, ReportFinding } from "../schemas.ts";
+import { alertSentences, type ReportedAlerts } from "./alert-sentences.ts";
+
+/** Chat services and AI assistants truncate long texts, so these only name this many alerts. */
+export const MESSAGE_ALERTS_MAX = 10;
 
 /** Returns a sentence such as "It was too cold in Lab for 12 hours and in 2 other rooms." */
 function findingSentence(finding: ReportFinding, formats: Formats): string {
@@ -31,26 +35,43 @@ function findingSentence(finding: ReportFinding, formats: Formats): string {
 }
 
 /** The fields of a report's document that its sentences depend on. */
-interface Report {
-  /** `data` is the fraction of the period for which there are readings. */
-  readonly office: { readonly data: number | null };
+interface Report extends ReportedAlerts {
+  readonly office: Pick<ReportFigures, "data" | "too_warm_h" | "bad_air_h">;
   readonly findings: readonly ReportFinding[];
 }
 
-/**
- * Returns a sentence for each finding, or a single sentence if there are no findings. A report
- * without any readings, as in a new office, says that it has no data instead of blaming sensors.
- */
-export function findingSentences({ office, findings }: Report, formats: Formats): string[] {
-  const t = textsIn(formats.language, "findings");
-  if (!office.data) return [t("noData")];
-  return findings.length > 0
-    ? findings.map((finding) => findingSentence(finding, formats))
-    : [t("nothing")];
+/** Returns the sentences about a report's critical alerts, followed by those about its figures. */
+export function findingSentences(report: Report, formats: Formats, alertsMax = Infinity): string[] {
+  return [...alertSentences(report, formats, alertsMax), ...figureSentences(report, formats)];
 }
 
-/** Returns a heading with the report's dates, followed by a line for each finding. */
-export function reportSummary(report: ReportDocument, formats: Formats): string {
+/**
+ * Returns a sentence for each finding or, if there are none, says what was checked. A report
+ * without any readings, as in a new office, says that it has no data instead of blaming sensors.
+ */
+export function figureSentences(report: Report, formats: Formats): string[] {
+  const { office, findings, alerts, alerts_complete } = report;
+  const t = textsIn(formats.language, "findings");
+  if (!office.data) return [t("noData")];
+  if (findings.length > 0) return findings.map((finding) => findingSentence(finding, formats));
+
+  // A figure is null if nothing was measured during the hours that count.
+  const checked = [
+    ...(office.too_warm_h === null ? [] : [t("checked.temperature")]),
+    ...(office.bad_air_h === null ? [] : [t("checked.air")]),
+  ];
+  const sentences = checked.length > 0 ? checked : [t("checked.neither")];
+  // The report of a Pi with version 0.9.0 says nothing about alerts.
+  if (alerts_complete && alerts?.length === 0) sentences.unshift(t("checked.alerts"));
+  return [sentences.join(" ")];
+}
+
+/** Returns a heading with the report's dates, followed by a line for each alert and finding. */
+export function reportSummary(
+  report: ReportDocument,
+  formats: Formats,
+  alertsMax = Infinity,
+): string {
   const dateOf = (wallMs: number) => formats.date(localDate(report.time_zone, wallMs), "digits");
   const fromMs = Date.parse(report.from);
   const first = dateOf(fromMs);
@@ -58,7 +79,7 @@ export function reportSummary(report: ReportDocument, formats: Formats): string 
   const last = dateOf(Math.max(fromMs, Date.parse(report.until) - 1));
 
   const heading = textsIn(formats.language, "findings")("summary", { first, last });
-  return [heading, ...findingSentences(report, formats)].join("\n");
+  return [heading, ...findingSentences(report, formats, alertsMax)].join("\n");
 }
 
 /**

@@ -43,7 +43,9 @@ export function filterByPlace<Room extends Placed>(
 
 /** Finds a building by name, ignoring case and accents. `roomKey` only normalises the names. */
 export function buildingCalled(name: string, rooms: readonly Placed[]): string | undefined {
-  return buildingsIn(rooms).find((building) => roomKey(building) === roomKey(name));
+  const buildings = buildingsIn(rooms);
+  if (buildings.includes(name)) return name;
+  return buildings.find((building) => roomKey(building) === roomKey(name));
 }
 
 function buildingsIn(rooms: readonly Placed[]): readonly string[] {
