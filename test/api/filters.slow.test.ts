@@ -77,7 +77,7 @@ test("all routes understand places and periods in the same way", async (context)
 
   for (const { path, itemFields } of listReadsWith("from")) {
     await context.test(`${path} is limited to a period`, async () => {
-      for (const query of ["from=yesterday", "to=2026-02-30", "from=-1h&to=-2h"]) {
+      for (const query of ["from=recently", "to=2026-02-30", "from=-1h&to=-2h"]) {
         await assert.rejects(get(path, query), { status: 400 }, query);
       }
 

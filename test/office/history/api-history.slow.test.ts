@@ -57,7 +57,7 @@ test("history is available as JSON, and invalid requests are refused", async (co
     "room=kitchen&kind=heat": /one of these kinds: temperature/,
     [`${kitchen}&since=1`]:
       /unknown query parameter\. Use one of these: room, kind, device, channel, from, to, step/,
-    [`${kitchen}&from=yesterday`]: /Use a time such as/,
+    [`${kitchen}&from=recently`]: /Use a time such as/,
     [`${kitchen}&from=2026-11-21T10:00:00Z&to=2026-11-21T10:00:00Z`]: /before the time in "to"/,
     [`${kitchen}&${span}&step=0`]: /step must be a whole number of seconds/,
     [`${kitchen}&${span}&step=1`]: /more than 2000 steps\. Use a step of 5s/,

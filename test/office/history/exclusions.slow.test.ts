@@ -159,7 +159,7 @@ test("an exclusion's times are in the office's time zone, and invalid requests a
     { to: "-2h" },
     { from: "2025-02-30 10:00" },
     { from: "0001-01-01 10:00" },
-    { from: "yesterday" },
+    { from: "recently" },
     { kind: "co2" },
   ];
   for (const body of mistakes) await assert.rejects(add(body), { status: 422 });
