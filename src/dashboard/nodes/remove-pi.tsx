@@ -104,7 +104,7 @@ function RemovalForm({ pi, successor, button, removed, close }: FormProps) {
 
   return (
     <Form button={button} isDisabled={isChecking(dependents)} submit={submit} cancel={close}>
-      <p>{t(successor ? "replacePiHelp" : "removePiHelp", names)}</p>
+      <p class="note poor">{t(successor ? "replacePiHelp" : "removePiHelp", names)}</p>
       <Dependents read={dependents} />
       <RadioButtons
         title={t("wasStolen")}
