@@ -2,8 +2,9 @@
 
 import { groupBy } from "#base/group-by";
 import { DAY_MS, MINUTE_MS, type Millis } from "#base/time/time";
-import { bucketOf, rollUp, toSteps } from "#office/history/storage/bucket";
+import { bucketOf, toSteps } from "#office/history/storage/bucket";
 import type { HistoryBatch, NumberedSeries } from "#office/history/storage/file-port";
+import { rollUp } from "#office/history/storage/roll-up";
 import { encodeSegment } from "#office/history/storage/segment";
 import { spanStart } from "#office/history/storage/tiers";
 

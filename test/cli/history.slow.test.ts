@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { fakeNode, run, SELF } from "../support/cli-harness.ts";
 
-const PATH = "/v1/history?room=lab&kind=temperature&step=600&from=-2h";
+const PATH = "/v1/history?room=lab&kind=temperature&step=600&summary=yes&from=-2h";
 const STATUS = "/v1/nodes/self/status";
 const timeAt = (minutes: number) => new Date(Date.UTC(2026, 10, 21, 8, minutes)).toISOString();
 const SERIES = {
@@ -13,6 +13,7 @@ const SERIES = {
   to: timeAt(120),
   complete: true,
   step_s: 600,
+  summary: { min: 19, mean: 25, max: 32, duration_s: 5_400 },
   points: [0, 1, 2, 3, 7, 8, 9, 10, 11].map((step) => [timeAt(10 * step), 20 + step, 19, 32]),
 };
 const CSV =
@@ -27,7 +28,7 @@ test("history draws a chart with gaps, the value range and a time axis", async (
   assert.equal(drawn.code, 0, drawn.stderr);
 
   const lines = drawn.stdout.split("\n");
-  assert.equal(lines[0], "Lab, temperature: 31 °C (min 19 °C, max 32 °C)");
+  assert.equal(lines[0], "Lab, temperature: 31 °C (min 19 °C, average 25 °C, max 32 °C)");
   assert.match(lines[1] ?? "", /^31 °C {10,}.*█$/);
   assert.match(lines[8] ?? "", /^20 °C ▁[▁-█]{3}···█{5}$/);
   assert.match(lines[9] ?? "", /^ {6}08:00 +10:00$/);
@@ -55,8 +56,9 @@ test("history uses the terminal's locale and the office's time zone", async (con
 
 test("history --json and --csv print the node's response unchanged", async (context) => {
   const { url } = await fakeNode(context, {
-    [PATH]: (request: { headers: { accept?: string } }, response: { end(text: string): void }) =>
-      response.end(request.headers.accept === "text/csv" ? CSV : JSON.stringify(SERIES)),
+    [PATH]: SERIES,
+    [PATH.replace("&summary=yes", "")]: (_: unknown, response: { end(text: string): void }) =>
+      response.end(CSV),
   });
 
   const json = await run([...ARGS, "--json", "--node", url]);
@@ -65,7 +67,10 @@ test("history --json and --csv print the node's response unchanged", async (cont
 });
 
 test("history says when there are no readings, and shows boolean readings as percentages", async (context) => {
-  const empty = await fakeNode(context, { [PATH]: { ...SERIES, points: [] }, [STATUS]: SELF });
+  const empty = await fakeNode(context, {
+    [PATH]: { ...SERIES, summary: null, points: [] },
+    [STATUS]: SELF,
+  });
   const nothing = await run([...ARGS, "--node", empty.url], { TZ: "UTC" });
   assert.match(
     nothing.stdout,
@@ -74,10 +79,11 @@ test("history says when there are no readings, and shows boolean readings as per
 
   const path = PATH.replace("temperature", "motion");
   const points = [[timeAt(0), 0.25, 0, 1]];
+  const summary = { min: 0, mean: 0.25, max: 1, duration_s: 600 };
   const motion = await fakeNode(context, {
-    [path]: { ...SERIES, kind: "motion", unit: "boolean", points },
+    [path]: { ...SERIES, kind: "motion", unit: "boolean", summary, points },
   });
   const args = ARGS.map((word) => (word === "temperature" ? "motion" : word));
   const drawn = await run([...args, "--node", motion.url]);
-  assert.match(drawn.stdout, /^Lab, motion: 25 % \(min 0 %, max 100 %\)/);
+  assert.match(drawn.stdout, /^Lab, motion: 25 % \(min 0 %, average 25 %, max 100 %\)/);
 });

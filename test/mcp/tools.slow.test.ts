@@ -175,19 +175,31 @@ test("a row that is too long for any page is truncated", () => {
   }
 });
 
-test("a history has at most 100 rows, and keeps its extremes", async () => {
-  const timeOf = (step: number) => new Date(step * 5 * MINUTE_MS).toISOString();
-  const points = Array.from({ length: 301 }, (_, step) => [
-    timeOf(step),
-    20,
-    19,
-    step === 7 ? 31 : 21,
-  ]);
-  const history = { from: timeOf(0), to: timeOf(300), step_s: 300, complete: true, points };
-  const api = { get: async () => history, send: async () => {} };
+test("a history has at most 100 rows, and the Pi's own figures", async () => {
+  const timeOf = (atS: number) => new Date(atS * 1_000).toISOString();
+  const summary = { min: 19, mean: 20.5, max: 31, duration_s: 90_000 };
+  const get = async (path: string) => {
+    const step = new URLSearchParams(path).get("step");
+    const step_s = Number(step ?? 300);
+    const points = Array.from({ length: 90_000 / step_s + 1 }, (_, index) => [
+      timeOf(index * step_s),
+      20,
+      19,
+      21,
+    ]);
+    return {
+      from: timeOf(0),
+      to: timeOf(90_000),
+      step_s,
+      complete: true,
+      points,
+      ...(!step && { summary }),
+    };
+  };
+  const api = { get, send: async () => {} };
 
   const text = await READING_TOOLS.get_history?.run({ room: "lab", kind: "temperature" }, api);
   const { rows, step_s, lowest, mean, highest, cut } = JSON.parse(text ?? "");
   assert.deepEqual([rows.length, step_s, cut], [76, 1_200, undefined]);
-  assert.deepEqual([lowest, mean, highest, rows[1]], [19, 20, 31, [timeOf(4), 19, 20, 31]]);
+  assert.deepEqual([lowest, mean, highest, rows[1]], [19, 20.5, 31, [timeOf(1_200), 19, 20, 21]]);
 });

@@ -12,9 +12,11 @@ import { completeConfig } from "#config/config";
 import { startNode } from "#daemon/start-node";
 import type { FeatureContext } from "#feature/feature";
 import { encodeManifest } from "#office/history/exchange/manifest";
-import { type Bucket, rollUp, toSteps } from "#office/history/storage/bucket";
+import { type Bucket, toSteps } from "#office/history/storage/bucket";
 import type { SegmentRow } from "#office/history/storage/file-port";
 import { SqliteHistory } from "#office/history/storage/file-sqlite";
+import { PackedBuckets } from "#office/history/storage/packed-buckets";
+import { rollUpSorted } from "#office/history/storage/roll-up";
 import { encodeSegment, type SeriesName } from "#office/history/storage/segment";
 import { PLANS, spanStart, TIERS, type Tier } from "#office/history/storage/tiers";
 import { historyTable } from "#office/history/tables";
@@ -133,7 +135,8 @@ function createRows(series: number, name: GeneratedSeries, firstMs: Millis, endM
     const openMs = spanStart(tier, endMs);
     const fromMs = Math.max(firstMs, openMs - KEPT_MS[tier]);
     const older = createBuckets(name, tier, fromMs, buckets[0]?.atMs ?? openMs);
-    buckets = older.concat(rollUp(buckets, tier));
+    const { from = "raw" } = PLANS[tier];
+    buckets = older.concat(rollUpSorted(PackedBuckets.of(buckets), from, tier));
 
     for (const [startMs, inSpan] of groupBy(buckets, ({ atMs }) => spanStart(tier, atMs))) {
       if (startMs === openMs) continue;

@@ -6,6 +6,9 @@ import { nodeNowMs, syncNodeClock } from "../browser/node-clock.ts";
 import { apiFetch, resultOf, type WriteResult } from "../connection/requests.ts";
 import type { ReadingKind } from "../texts/format.ts";
 
+/** A point as the Pi sends it. */
+export type Point = HistoryDocument["points"][number];
+
 /** The time in Unix seconds, then the average, lowest and highest value. Null means no data. */
 export type SeriesPoint = readonly [number, number | null, number | null, number | null];
 
@@ -95,9 +98,9 @@ export async function loadSeries(
 }
 
 /** The Pi stores the share of the time that a contact was closed, but charts show it open. */
-export function toChartPoints(kind: string, points: HistoryDocument["points"]): typeof points {
-  if (kind !== "contact") return points;
-  return points.map(([time, mean, lowest, highest]) => [time, 1 - mean, 1 - highest, 1 - lowest]);
+export function toChartPoint(kind: string, point: Point): Point {
+  const [time, mean, lowest, highest] = point;
+  return kind === "contact" ? [time, 1 - mean, 1 - highest, 1 - lowest] : point;
 }
 
 /** There is a gap between two points that are more than this many steps apart. */
@@ -106,7 +109,7 @@ const GAP_STEPS = 1.5;
 /** The Pi omits steps without data. This inserts an empty point in each gap, to break the line. */
 function withGaps({ kind, complete, step_s, points }: HistoryDocument): RoomSeries {
   const series: SeriesPoint[] = [];
-  for (const [time, mean, lowest, highest] of toChartPoints(kind, points)) {
+  for (const [time, mean, lowest, highest] of points.map((point) => toChartPoint(kind, point))) {
     const atS = Date.parse(time) / 1_000;
     const [previousS = atS] = series.at(-1) ?? [];
     if (atS - previousS > step_s * GAP_STEPS) series.push([previousS + step_s, null, null, null]);

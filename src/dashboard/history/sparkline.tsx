@@ -78,8 +78,10 @@ export function Sparkline({ room, kind, sensor, current, target }: Props) {
           preserveAspectRatio="none"
           role="img"
           aria-label={t("dayRange", {
-            lowest: text(Math.min(...values)),
-            highest: text(Math.max(...values)),
+            lowest: text(Math.min(...points.flatMap(([, mean, lowest]) => lowest ?? mean ?? []))),
+            highest: text(
+              Math.max(...points.flatMap(([, mean, , highest]) => highest ?? mean ?? [])),
+            ),
           })}
         >
           <Lines kind={kind} points={points} nowS={nowS} target={target} />

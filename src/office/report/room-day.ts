@@ -208,8 +208,8 @@ class DayMinutes {
     return this.steps.get(`count ${first}`)?.hasReading(minute - first) === true;
   }
 
-  /** Returns the mean values of one sensor in this room, whichever Pi reported them. */
-  async readSensor(sensor: string, kind: Kind): Promise<Minutes> {
+  /** Returns the values of one sensor in this room, whichever Pi reported them. */
+  async readSensor(sensor: string, kind: Kind, figure: StepFigure = "mean"): Promise<Minutes> {
     const { charts, room } = this.sources;
     const subject = {
       room,
@@ -218,7 +218,7 @@ class DayMinutes {
       kind,
     };
     const query = { ...subject, fromMs: this.fromMs, toMs: this.toMs, stepMs: MINUTE_MS };
-    return (await charts.steps(query)).values("mean");
+    return (await charts.steps(query)).values(figure);
   }
 
   /**
@@ -358,7 +358,8 @@ async function countEnergy(day: DayMinutes): Promise<Pick<RoomDay, "wh" | "meter
   };
 
   for (const sensor of day.sensorsOf("energy", "power")) {
-    const totals = await day.readSensor(sensor, "energy");
+    // The mean of a minute in which a meter was reset would be a total that it never had.
+    const totals = await day.readSensor(sensor, "energy", "max");
     const watts = totals.every(Number.isNaN) ? await day.readSensor(sensor, "power") : undefined;
     const values = watts ?? computeRisesBetween(totals, day.excludedEdges(sensor, "energy"));
     for (let minute = MIDNIGHT; minute < values.length; minute++) {

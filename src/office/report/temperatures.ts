@@ -3,7 +3,9 @@
 // midnight, and the time after it.
 
 import * as v from "valibot";
+import { MINUTE_MS } from "#base/time/time";
 import type { StepFigure } from "../history/chart-steps.ts";
+import { addFigures, combineFigures } from "../history/figures.ts";
 
 const finite = v.pipe(v.number(), v.finite());
 
@@ -33,27 +35,23 @@ export function temperatureParts(
     { from: 0, to: midnight },
     { from: midnight, to: mean.length },
   ]) {
-    let minutes = 0;
-    let sum = 0;
-    let lowest = Infinity;
-    let highest = -Infinity;
+    const total = { min: Infinity, mean: 0, max: -Infinity, coveredMs: 0 };
     for (let minute = from; minute < to; minute++) {
       const value = mean[minute] ?? Number.NaN;
       if (!Number.isFinite(value)) continue;
 
-      minutes += 1;
-      sum += value;
-      lowest = Math.min(lowest, min[minute] ?? value);
-      highest = Math.max(highest, max[minute] ?? value);
+      const lowest = min[minute] ?? value;
+      const highest = max[minute] ?? value;
+      addFigures(total, { min: lowest, mean: value, max: highest, coveredMs: MINUTE_MS });
     }
-    if (minutes === 0) continue;
+    if (total.coveredMs === 0) continue;
 
     parts.push({
       from,
-      minutes,
-      min: rounded(lowest),
-      mean: rounded(sum / minutes),
-      max: rounded(highest),
+      minutes: total.coveredMs / MINUTE_MS,
+      min: rounded(total.min),
+      mean: rounded(total.mean),
+      max: rounded(total.max),
     });
   }
   return parts;
@@ -64,22 +62,18 @@ export function temperatureParts(
  * figures are null if there are no parts.
  */
 export function temperatureFigures(parts: readonly TemperaturePart[]) {
-  let lowest = Infinity;
-  let highest = -Infinity;
-  let sum = 0;
-  let minutes = 0;
-  for (const part of parts) {
-    lowest = Math.min(lowest, part.min);
-    highest = Math.max(highest, part.max);
-    sum += part.mean * part.minutes;
-    minutes += part.minutes;
-  }
-
-  const figure = (degC: number) => (minutes > 0 ? rounded(degC) : null);
+  const total = combineFigures(
+    parts.map(({ min, mean, max, minutes }) => ({
+      min,
+      mean,
+      max,
+      coveredMs: minutes * MINUTE_MS,
+    })),
+  );
   return {
-    temperature_min_degc: figure(lowest),
-    temperature_mean_degc: figure(sum / minutes),
-    temperature_max_degc: figure(highest),
+    temperature_min_degc: total ? rounded(total.min) : null,
+    temperature_mean_degc: total ? rounded(total.mean) : null,
+    temperature_max_degc: total ? rounded(total.max) : null,
   };
 }
 

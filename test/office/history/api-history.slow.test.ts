@@ -43,7 +43,7 @@ test("history is available as JSON, and invalid requests are refused", async (co
   });
 
   // The default range is a day. Its start is aligned to a multiple of the step.
-  await get(kitchen);
+  await get(`${kitchen}&summary=no`);
   const day = lastQuery();
   assert.equal(day?.stepMs, 300_000);
   assert.equal((day?.fromMs ?? 1) % 300_000, 0);
@@ -75,7 +75,8 @@ test("history is available as JSON, and invalid requests are refused", async (co
 
   // A room without readings of this kind has an empty chart. This is not an error.
   pi.measure(18, { room: "attic", sensor: "attic" });
-  assert.deepEqual((await get("room=attic&kind=co2")).json().points, []);
+  const { points, summary } = (await get("room=attic&kind=co2")).json();
+  assert.deepEqual([points, summary], [[], null]);
 });
 
 test("the stored segments of a room are listed with their hashes", async (context) => {

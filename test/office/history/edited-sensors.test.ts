@@ -296,7 +296,7 @@ test("an hourly point only has the readings that counted", async (context) => {
     return points.map(([, mean]) => mean);
   };
   assert.deepEqual(await read("room=lab"), [21]);
-  assert.equal((await read("device=probe"))[0], 20);
+  assert.equal((await read("device=probe"))[0]?.toFixed(2), "20.00");
 });
 
 test("a removed device and a removed measurement keep their names", async (context) => {

@@ -46,11 +46,11 @@ test("every export has one layout, in the office's unit and time zone", async (t
       "\r\n",
     );
     assert.equal(heading, "\uFEFFtime,room,kind,value,min,max,unit,duration_s,room_name,device");
-    assert.match(row, /:00\+05:30,lab,temperature,68\.9,68,69\.8,degF,\d+,"'=Café, ""A""",/);
+    assert.match(row, /:00\+05:30,lab,temperature,68\.9\d*,68,69\.8,degF,\d+,"'=Café, ""A""",/);
     assert.equal(row.endsWith(',"climate"'), path.includes("device"));
     assert.equal(end, "");
   }
-  assert.match(await download(`${LAB}&temperature_unit=C`), /,20\.5,20,21,degC,/);
+  assert.match(await download(`${LAB}&temperature_unit=C`), /,20\.5\d*,20,21,degC,/);
   assert.match(await download("/v1/report?period=this-week"), /temperature_max \(degF\)/);
 
   t.mock.method(pi.use(historyFeature), "isFetching", () => true);

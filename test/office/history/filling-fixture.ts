@@ -3,8 +3,10 @@ import { join } from "node:path";
 import type { TestContext } from "node:test";
 import type { NodeId } from "#base/id";
 import { DAY_MS } from "#base/time/time";
-import { rollUp } from "#office/history/storage/bucket";
+import { PackedBuckets } from "#office/history/storage/packed-buckets";
+import { rollUpSorted } from "#office/history/storage/roll-up";
 import { spanStart, TIERS } from "#office/history/storage/tiers";
+import { readTiming } from "#office/history/storage/timing";
 import { tempFolder } from "../../daemon/backup/backup-files.ts";
 import { idOf } from "../../support/example-views.ts";
 import { HistoryFixture, HOUR_MS, readingEntry } from "./history-fixture.ts";
@@ -62,10 +64,11 @@ export class FillingFixture extends HistoryFixture {
         this.segments.range(state, tier, spanStart(tier, startMs), endMs),
       );
       const whole = [...stored, ...open]
-        .flatMap(({ buckets }) => rollUp(buckets, "hour"))
-        .filter(
-          ({ atMs, count }) => atMs >= startMs && atMs < endMs && count >= this.readingsPerHour,
-        );
+        .flatMap(({ tier, buckets }) =>
+          tier === "hour" ? buckets : rollUpSorted(PackedBuckets.of(buckets), tier, "hour"),
+        )
+        .filter(({ atMs }) => atMs >= startMs && atMs < endMs)
+        .filter((hour) => readTiming(hour, "hour").readings >= this.readingsPerHour);
       const hours = new Set(whole.map(({ atMs }) => atMs));
       return hours.size;
     });

@@ -4,6 +4,7 @@ import { fault } from "#base/problems/fault";
 import { DAY_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { deviceProblemTable } from "#office/devices/tables";
 import { historyFeature } from "#office/history/feature";
+import { drawChart } from "#office/history/rows";
 import { recordOfFault } from "#office/nodes/fault-record";
 import { MemoryOffice } from "../../support/memory-office.ts";
 
@@ -39,7 +40,9 @@ async function chartedMinutes(context: TestContext, events: Readonly<Record<numb
   const { charts } = pi.use(historyFeature).days;
   const draw = async (tier: "raw" | "minute") => {
     const span = { fromMs, toMs: fromMs + 10 * MINUTE_MS, stepMs: MINUTE_MS, tiers: [tier] };
-    const points = await office.wait(charts.draw({ room: "lab", kind: "temperature", ...span }));
+    const points = await office.wait(
+      drawChart(charts, { room: "lab", kind: "temperature", ...span }),
+    );
     return points.map(({ atMs }) => (atMs - fromMs) / MINUTE_MS).join("");
   };
 

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import type { NodeId } from "#base/id";
+import { pointDocument } from "#office/history/documents";
 import { bucketOf } from "#office/history/storage/bucket";
 import { SeriesIndex } from "#office/history/storage/series-index";
 import { idOf } from "../../support/example-views.ts";
@@ -10,10 +11,11 @@ import { HistoryFixture, HOUR_MS, MINUTE_MS, readingEntry, START_MS } from "./hi
 test("roll-ups remain after readings are deleted, and a wrong clock deletes nothing", async (t) => {
   const fixture = new HistoryFixture(tempHistoryPath(t));
   fixture.run(START_MS + 3 * DAY_MS + HOUR_MS, fixture.self, OTHER);
-  const hours = async () => await fixture.chart(START_MS, START_MS + 3 * DAY_MS, HOUR_MS);
+  const hours = async () =>
+    (await fixture.chart(START_MS, START_MS + 3 * DAY_MS, HOUR_MS)).map(pointDocument);
   const drawn = await hours();
   assert.equal(drawn.length, 72);
-  assert.deepEqual([drawn[0]?.min, drawn[0]?.max], [20, 26]);
+  assert.deepEqual(drawn[0]?.slice(2), [20, 26]);
 
   const raw = (series: number) => {
     const range = { series, tier: "raw", fromMs: 0, toMs: Number.MAX_SAFE_INTEGER } as const;

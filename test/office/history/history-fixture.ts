@@ -5,6 +5,7 @@ import type { Entry } from "#mesh/protocol/replica/entry";
 import { sampleTable } from "#office/devices/tables";
 import { Charts } from "#office/history/charts";
 import { FLUSH_MS, Recorder } from "#office/history/recorder";
+import { drawChart } from "#office/history/rows";
 import { Slices } from "#office/history/slices";
 import type { HistoryFile } from "#office/history/storage/file-port";
 import { SqliteHistory } from "#office/history/storage/file-sqlite";
@@ -129,6 +130,6 @@ export class HistoryFixture {
 
   async chart(fromMs: number, toMs: number, stepMs: number) {
     this.recorder.load();
-    return await this.charts.draw({ room: "lab", kind: "temperature", fromMs, toMs, stepMs });
+    return await drawChart(this.charts, { room: "lab", kind: "temperature", fromMs, toMs, stepMs });
   }
 }

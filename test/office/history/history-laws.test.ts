@@ -8,10 +8,13 @@ import { decodeManifest, encodeManifest } from "#office/history/exchange/manifes
 import { decodeHistoryMessage, encodeHistoryMessage } from "#office/history/exchange/messages";
 import { fromPublished, PUBLISHED_MAX, toPublished } from "#office/history/exchange/publisher";
 import { decodeJournal, encodeJournal, OpenHour } from "#office/history/readings";
-import { type Bucket, bucketOf, rollUp } from "#office/history/storage/bucket";
+import { type Bucket, bucketOf } from "#office/history/storage/bucket";
 import { mergeReadings } from "#office/history/storage/merge";
+import { PackedBuckets } from "#office/history/storage/packed-buckets";
+import { rollUp, rollUpSorted } from "#office/history/storage/roll-up";
 import { decodeSegment, encodeSegment, type Segment } from "#office/history/storage/segment";
 import { PLANS, type Tier } from "#office/history/storage/tiers";
+import { readTiming } from "#office/history/storage/timing";
 import { historyTable } from "#office/history/tables";
 
 const HOUR_MS = PLANS.raw.spanMs;
@@ -71,15 +74,11 @@ test("the same readings have the same encoding, whatever their order and origin"
   );
 });
 
-test("merging before or after a roll-up gives the same result", () => {
+test("hours are the same whether they are computed from minutes or from readings", () => {
   fc.assert(
-    fc.property(readings, readings, (left, right) => {
-      for (const tier of ["minute", "hour"] as const) {
-        const together = rollUp([...left, ...right], tier);
-        assert.deepEqual(rollUp([...rollUp(left, tier), ...rollUp(right, tier)], tier), together);
-      }
-      // Hours are the same whether computed from minutes or from readings.
-      assert.deepEqual(rollUp(rollUp(left, "minute"), "hour"), rollUp(left, "hour"));
+    fc.property(readings, (generated) => {
+      const minutes = PackedBuckets.of(rollUp(generated, "minute"));
+      assert.deepEqual(rollUpSorted(minutes, "minute", "hour"), rollUp(generated, "hour"));
     }),
   );
 });
@@ -89,7 +88,7 @@ test("a roll-up counts all readings, and each mean is between minimum and maximu
     fc.property(readings, (generated) => {
       const minutes = rollUp(generated, "minute");
       assert.equal(
-        minutes.reduce((sum, { count }) => sum + count, 0),
+        minutes.reduce((sum, minute) => sum + readTiming(minute, "minute").readings, 0),
         generated.length,
       );
       for (const { min, max, sum, count } of minutes) {

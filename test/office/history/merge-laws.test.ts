@@ -3,8 +3,9 @@ import test from "node:test";
 import { isDeepStrictEqual } from "node:util";
 import fc from "fast-check";
 import { DAY_MS, HOUR_MS, MINUTE_MS } from "#base/time/time";
-import { type Bucket, bucketOf, rollUp } from "#office/history/storage/bucket";
+import { type Bucket, bucketOf } from "#office/history/storage/bucket";
 import { mergeReadings, mergeSegments } from "#office/history/storage/merge";
+import { rollUp } from "#office/history/storage/roll-up";
 import {
   BUCKETS_MAX,
   packSegment,

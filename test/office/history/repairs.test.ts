@@ -5,6 +5,7 @@ import { toPublished } from "#office/history/exchange/publisher";
 import { HistoryRequests } from "#office/history/exchange/requests";
 import { SegmentServer } from "#office/history/exchange/segment-server";
 import { historyFeature } from "#office/history/feature";
+import { drawChart } from "#office/history/rows";
 import { historyTable } from "#office/history/tables";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 
@@ -50,7 +51,7 @@ async function threePis(context: TestContext) {
   ];
   /** The values that a Pi has, without fetching any. */
   const stored = async (pi: MemoryPi) =>
-    valuesOf(await office.wait(pi.use(historyFeature).days.charts.draw(query)));
+    valuesOf(await office.wait(drawChart(pi.use(historyFeature).days.charts, query)));
   const chart = async (pi: MemoryPi) =>
     valuesOf((await office.wait(pi.use(historyFeature).chart(query))).points);
   return { office, lab, hall, attic, fromMs, setClocks, fetches, miss, stored, chart };

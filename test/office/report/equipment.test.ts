@@ -92,7 +92,7 @@ test("a heater that switches on and off within a minute doesn't keep adding heat
   const pi = await office.add("lab-pi", "lab");
   for (const isOn of [1, 0]) {
     pi.measure(isOn, { kind: "heating", sensor: "heater" });
-    await office.run(10_000);
+    await office.run(40_000);
   }
   pi.host.parts.clock.step(60 * MINUTE_MS);
   assert.equal((await reportOf(pi, "this-week")).office.heating_h, 0.02);

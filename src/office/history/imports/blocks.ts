@@ -13,8 +13,10 @@ import type { NodeId } from "#base/id";
 import type { Kind } from "#base/readings/kind";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { HOLD_MS_MAX } from "../readings.ts";
-import { type Bucket, bucketOf, rollUp, toSteps } from "../storage/bucket.ts";
+import { type Bucket, bucketOf, toSteps } from "../storage/bucket.ts";
 import type { ImportedBlock } from "../storage/file-port.ts";
+import { PackedBuckets } from "../storage/packed-buckets.ts";
+import { addUp, rollUp, rollUpSorted } from "../storage/roll-up.ts";
 import { decodeSegment, encodeSegment, type Segment, type SeriesName } from "../storage/segment.ts";
 import { spanStart } from "../storage/tiers.ts";
 
@@ -44,10 +46,8 @@ export function packBlocks(origin: NodeId, past: PastReadings): ImportedBlock[] 
   const pieces = isSummarised ? readings.flatMap(splitAtHours) : readings;
   const days = groupBy(pieces, ({ atMs }) => Math.floor(atMs / DAY_MS));
   return [...days].map(([day, ofDay]) => {
-    const buckets = rollUp(
-      ofDay.map((reading) => toBucket(kind, reading)),
-      "minute",
-    );
+    const finer = ofDay.map((reading) => toBucket(kind, reading));
+    const buckets = isSummarised ? addUp(finer, "minute") : rollUp(finer, "minute");
     return encodeBlock({ series, tier: "minute", startMs: day * DAY_MS, holdMs, buckets });
   });
 }
@@ -96,7 +96,8 @@ export function restoreBlock(minutes: Uint8Array): ImportedBlock | undefined {
 function encodeBlock(day: Segment): ImportedBlock {
   // Hourly segments cover fixed periods of ten days, so find the start of this day's period.
   const startMs = spanStart("hour", day.startMs);
-  const hours: Segment = { ...day, tier: "hour", startMs, buckets: rollUp(day.buckets, "hour") };
+  const buckets = rollUpSorted(PackedBuckets.of(day.buckets), "minute", "hour");
+  const hours: Segment = { ...day, tier: "hour", startMs, buckets };
   return {
     name: day.series,
     dayMs: day.startMs,

@@ -9,7 +9,7 @@ import { freshMs } from "#base/readings/validity";
 import { pause } from "#base/time/deadline";
 import { DAY_MS, type Millis } from "#base/time/time";
 import type { NodeContext } from "#mesh/node-context";
-import { ChartSteps, type SensorLine } from "../chart-steps.ts";
+import { ChartSteps } from "../chart-steps.ts";
 import {
   type HistoryQuery,
   isOfSubject,
@@ -21,6 +21,7 @@ import {
 } from "../charts.ts";
 import { type ExcludedSpans, excludedSpans } from "../exclusions/excluded-spans.ts";
 import { HOLD_MS_MAX } from "../readings.ts";
+import type { SensorLine, SensorRun } from "../sensor-runs.ts";
 import type { ImportedSeries } from "../storage/file-port.ts";
 import { PackedBuckets } from "../storage/packed-buckets.ts";
 import { decodePacked, type SeriesName } from "../storage/segment.ts";
@@ -109,7 +110,7 @@ export class ImportedCharts {
     series: SeriesName & ImportedSeries,
     [fromMs, toMs]: Span,
     query: HistoryQuery,
-  ) {
+  ): Generator<SensorRun> {
     const excluded = this.excluded(series);
     const hasExclusion = overlaps(excluded, [fromMs, toMs + DAY_MS]);
     // Minutes let us cut out an exclusion more precisely than hours do.
@@ -143,7 +144,7 @@ export class ImportedCharts {
       }
       if (buckets.length > 0)
         yield {
-          lengthMs,
+          tier,
           holdMs,
           buckets,
           excluded: leftOut,

@@ -1,15 +1,16 @@
 // Buckets, which summarise the readings of a minute or an hour. A single reading is a bucket too.
 //
-// Values are stored as whole numbers of steps, usually hundredths of the unit. Sums are then exact
-// in any order, so peers with the same readings produce the same bytes. Steps also take half the
-// space of floating-point numbers.
+// Values are stored as whole numbers of steps, usually hundredths of the unit. Peers with the same
+// readings then produce the same bytes. Steps also take half the space of floating-point numbers.
 
 import { isCustomKind } from "#base/readings/custom-kind";
 import { isBooleanKind, type Kind, propertiesOf } from "#base/readings/kind";
 import type { Millis } from "#base/time/time";
-import { PLANS, type Tier } from "./tiers.ts";
 
-/** The readings of a period that begins at `atMs`. Values are in steps, see `toSteps`. */
+/**
+ * The readings of a period that begins at `atMs`. Values are in steps, see `toSteps`. The mean is
+ * `sum / count`, but `count` isn't always the number of readings, see `timing.ts`.
+ */
 export interface Bucket {
   readonly atMs: Millis;
   readonly count: number;
@@ -21,38 +22,6 @@ export interface Bucket {
 /** Returns the bucket for a single reading. */
 export function bucketOf(atMs: Millis, steps: number): Bucket {
   return { atMs, count: 1, min: steps, max: steps, sum: steps };
-}
-
-/** Adds up buckets, in any order, into one for each minute or hour (the tier), sorted by time. */
-export function rollUp(finer: Iterable<Bucket>, to: Tier): Bucket[] {
-  // The buckets are usually in order already, and sorting them then takes a single pass.
-  const sorted = [...finer].sort((left, right) => left.atMs - right.atMs);
-  return rollUpSorted({ length: sorted.length, get: (index) => sorted[index] as Bucket }, to);
-}
-
-/** Like `rollUp`, for buckets that are sorted by time, such as `PackedBuckets`. */
-export function rollUpSorted(
-  finer: { length: number; get(index: number): Bucket },
-  to: Tier,
-): Bucket[] {
-  const { bucketMs } = PLANS[to];
-  const coarser: Bucket[] = [];
-  let last: { -readonly [Field in keyof Bucket]: number } | undefined;
-
-  for (let index = 0; index < finer.length; index++) {
-    const { atMs, count, min, max, sum } = finer.get(index);
-    if (last === undefined || atMs >= last.atMs + bucketMs) {
-      last = { atMs: Math.floor(atMs / bucketMs) * bucketMs, count, min, max, sum };
-      coarser.push(last);
-      continue;
-    }
-
-    last.count += count;
-    last.min = Math.min(last.min, min);
-    last.max = Math.max(last.max, max);
-    last.sum += sum;
-  }
-  return coarser;
 }
 
 /** Apart from voltage, no supported sensor has a finer resolution than this. */

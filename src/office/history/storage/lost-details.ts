@@ -4,6 +4,7 @@
 import type { Millis } from "#base/time/time";
 import type { PackedSegment } from "./segment.ts";
 import { PLANS } from "./tiers.ts";
+import { readTiming } from "./timing.ts";
 
 /** Returns the periods within a segment's span in which a roll-up has more readings, oldest first. */
 export function findLostDetails(
@@ -16,14 +17,15 @@ export function findLostDetails(
   let next = 0;
 
   for (let index = 0; index < summaries.length; index++) {
-    const { atMs, count } = summaries.get(index);
+    const summary = summaries.get(index);
+    const { atMs } = summary;
     const endMs = atMs + bucketMs;
     let detailed = 0;
     for (; next < buckets.length && buckets.get(next).atMs < endMs; next++) {
       const bucket = buckets.get(next);
-      if (bucket.atMs >= atMs) detailed += bucket.count;
+      if (bucket.atMs >= atMs) detailed += readTiming(bucket, tier).readings;
     }
-    if (detailed < count) lost.push([atMs, endMs]);
+    if (detailed < readTiming(summary, rollUp.tier).readings) lost.push([atMs, endMs]);
   }
   return lost;
 }

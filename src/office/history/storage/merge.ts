@@ -6,18 +6,24 @@ import type { Millis } from "#base/time/time";
 import type { Bucket } from "./bucket.ts";
 import { PackedBuckets } from "./packed-buckets.ts";
 import { BUCKETS_MAX, type PackedSegment } from "./segment.ts";
+import type { Tier } from "./tiers.ts";
+import { readTiming } from "./timing.ts";
 
 /**
  * Returns the union of two lists of buckets of one tier, sorted by time. Of two buckets with the
  * same time, the one with more readings wins. They can't be added up, because they may summarise
  * the same readings.
  */
-export function mergeReadings(left: Iterable<Bucket>, right: Iterable<Bucket>): Bucket[] {
+export function mergeReadings(
+  left: Iterable<Bucket>,
+  right: Iterable<Bucket>,
+  tier: Tier = "raw",
+): Bucket[] {
   const byTime = new Map<Millis, Bucket>();
   for (const buckets of [left, right]) {
     for (const bucket of buckets) {
       const known = byTime.get(bucket.atMs);
-      if (known === undefined || isGreater(bucket, known)) byTime.set(bucket.atMs, bucket);
+      if (known === undefined || isGreater(bucket, known, tier)) byTime.set(bucket.atMs, bucket);
     }
   }
   return [...byTime.values()].sort((first, second) => first.atMs - second.atMs);
@@ -31,15 +37,15 @@ export function mergeSegments(
   left: PackedSegment,
   right: Pick<PackedSegment, "holdMs" | "buckets">,
 ): PackedSegment {
-  if (left.holdMs >= right.holdMs && contains(left.buckets, right.buckets)) return left;
+  if (left.holdMs >= right.holdMs && contains(left, right.buckets)) return left;
 
-  const merged = mergeReadings(left.buckets.unpacked(), right.buckets.unpacked());
+  const merged = mergeReadings(left.buckets.unpacked(), right.buckets.unpacked(), left.tier);
   const buckets = PackedBuckets.of(merged.slice(0, BUCKETS_MAX));
   return { ...left, holdMs: Math.max(left.holdMs, right.holdMs), buckets };
 }
 
 /** Whether merging `added` into `known` would change nothing. */
-function contains(known: PackedBuckets, added: PackedBuckets): boolean {
+function contains({ tier, buckets: known }: PackedSegment, added: PackedBuckets): boolean {
   let position = 0;
   for (let index = 0; index < added.length; index++) {
     const bucket = added.get(index);
@@ -47,13 +53,18 @@ function contains(known: PackedBuckets, added: PackedBuckets): boolean {
     if (position === known.length) return false;
 
     const counterpart = known.get(position);
-    if (counterpart.atMs !== bucket.atMs || isGreater(bucket, counterpart)) return false;
+    if (counterpart.atMs !== bucket.atMs || isGreater(bucket, counterpart, tier)) return false;
   }
   return true;
 }
 
-/** Orders buckets by their number of readings. The other fields only make every Pi choose alike. */
-function isGreater(left: Bucket, right: Bucket): boolean {
+/**
+ * Orders buckets by their number of readings, and then prefers a timed one, whose count is higher.
+ * The other fields only make every Pi choose alike.
+ */
+function isGreater(left: Bucket, right: Bucket, tier: Tier): boolean {
+  const moreReadings = readTiming(left, tier).readings - readTiming(right, tier).readings;
+  if (moreReadings !== 0) return moreReadings > 0;
   if (left.count !== right.count) return left.count > right.count;
   if (left.sum !== right.sum) return left.sum > right.sum;
   if (left.min !== right.min) return left.min > right.min;

@@ -53,11 +53,27 @@ export class PackedBuckets {
 
   /** Returns the buckets that begin strictly between two times, without copying them. */
   between(afterMs: Millis, beforeMs: Millis): PackedBuckets {
-    const { numbers } = this;
-    let from = 0;
-    let to = numbers.length;
-    while (from < to && (numbers[from] as number) <= afterMs) from += FIELDS;
-    while (from < to && (numbers[to - FIELDS] as number) >= beforeMs) to -= FIELDS;
-    return new PackedBuckets(numbers.subarray(from, to));
+    const from = this.countWhile((atMs) => atMs <= afterMs);
+    return this.slice(
+      from,
+      this.countWhile((atMs) => atMs < beforeMs),
+    );
+  }
+
+  /** Returns the buckets from one index until before another, without copying them. */
+  slice(from: number, to = this.length): PackedBuckets {
+    return new PackedBuckets(this.numbers.subarray(FIELDS * from, FIELDS * to));
+  }
+
+  /** Counts the buckets that begin early enough, with a binary search. */
+  countWhile(isEarly: (atMs: Millis) => boolean): number {
+    let low = 0;
+    let high = this.length;
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if (isEarly(this.numbers[FIELDS * middle] as number)) low = middle + 1;
+      else high = middle;
+    }
+    return low;
   }
 }

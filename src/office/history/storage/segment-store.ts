@@ -12,10 +12,10 @@ import { equalBytes } from "#base/bytes/bytes";
 import type { Hash } from "#base/rendezvous";
 import type { Millis } from "#base/time/time";
 import type { OpenHour } from "../readings.ts";
-import { rollUpSorted } from "./bucket.ts";
 import type { HistoryFile, Seal, SegmentId, SegmentRow } from "./file-port.ts";
 import { mergeReadings, mergeSegments } from "./merge.ts";
 import { PackedBuckets } from "./packed-buckets.ts";
+import { rollUpSorted } from "./roll-up.ts";
 import {
   BUCKETS_MAX,
   decodePacked,
@@ -217,7 +217,7 @@ export function segmentOfOpenHour(state: SeriesState, startMs: Millis, open: Ope
 /** Rolls up consecutive segments of one finer tier, and merges the result into a roll-up. */
 function addRolledUp(rollUp: PackedSegment, finer: readonly PackedSegment[]): PackedSegment {
   const buckets = PackedBuckets.of(
-    finer.flatMap((part) => rollUpSorted(part.buckets, rollUp.tier)),
+    finer.flatMap((part) => rollUpSorted(part.buckets, part.tier, rollUp.tier)),
   );
   const holdMs = Math.max(0, ...finer.map((part) => part.holdMs));
   return mergeSegments(rollUp, { holdMs, buckets });

@@ -9,6 +9,7 @@ import { getOrCreate } from "#base/maps";
 import { DAY_MS, SECOND_MS } from "#base/time/time";
 import { instant } from "#feature/fields";
 import { historyFeature } from "#office/history/feature";
+import { drawChart } from "#office/history/rows";
 import type { ExclusionDocument, ImportDocument } from "#office/history/schemas";
 import { TIERS, type Tier } from "#office/history/storage/tiers";
 import { reportFeature } from "#office/report/feature";
@@ -33,7 +34,7 @@ export async function observe(office: PlayedOffice): Promise<void> {
     for (const query of ledger.listCharts()) {
       const imported = (await imports.charts.steps(query)).rows(query.fromMs);
       for (const tier of TIERS) {
-        const points = await days.charts.draw({ ...query, tiers: [tier] });
+        const points = await drawChart(days.charts, { ...query, tiers: [tier] });
         const readings = new Set(ledger.recognise(query.device, [...points, ...imported]));
         for (const reading of readings) {
           const first = { sinceMs: world.scheduler.nowMs, tiers: new Set<Tier>(), countInHour: 0 };

@@ -1,0 +1,98 @@
+// Stores in a bucket what is needed to weight its readings by time.
+//
+// Sensors report changes, so a value lasts until the next reading. To weight a minute or an hour by
+// time, a reader has to know when its readings began, when they ended, and which value came last.
+// A segment has no fields for that, and adding some would make its data unreadable after a rollback.
+// So a "timed" bucket has these facts as the digits of its `count`, and its `sum` is scaled to
+// match. The mean is `sum / count` either way.
+//
+// An "untimed" bucket has the number of its readings as its `count`, and their plain sum. Version
+// 0.9.0 and earlier wrote those. Their mean stands for the whole minute or hour.
+
+import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import type { Bucket } from "./bucket.ts";
+import { PLANS, type Tier } from "./tiers.ts";
+
+/** When a bucket's readings were taken. Both times count from the bucket's start. */
+export interface Timing {
+  readonly readings: number;
+  /** The time of the first reading, rounded down to a sixtieth of the bucket. */
+  readonly firstMs: Millis;
+  /** The end of the last minute that has a reading. The mean applies from `firstMs` until then. */
+  readonly endMs: Millis;
+  /** The value that applies after `endMs`, in steps. */
+  readonly last: number;
+}
+
+/** The figures of a bucket, in steps. */
+export interface WeightedFigures extends Pick<Bucket, "atMs" | "min" | "max"> {
+  readonly mean: number;
+}
+
+/** The lowest `count` of a timed minute. An untimed bucket has at most one reading per second. */
+const TIMED_MINUTE_MIN = 2 ** 12;
+/**
+ * The lowest `count` of a timed hour. A Pi with version 0.9.0 makes an hour by adding up the counts
+ * of its minutes. Their sum always stays below this, so it is never mistaken for a timing.
+ */
+const TIMED_HOUR_MIN = 2 ** 24;
+/** The possible values of `firstMs`. */
+const STARTS = 60;
+/** The last value is stored as one of this many levels from the minimum to the maximum. */
+const LEVELS_MAX = 64;
+
+const LAYOUTS = {
+  raw: { base: Infinity, startMs: 0, minutes: 0 },
+  minute: { base: TIMED_MINUTE_MIN, startMs: SECOND_MS, minutes: 1 },
+  hour: { base: TIMED_HOUR_MIN, startMs: MINUTE_MS, minutes: 60 },
+} satisfies Record<Tier, unknown>;
+
+export function isTimed({ count }: Bucket, tier: Tier): boolean {
+  return count >= LAYOUTS[tier].base;
+}
+
+/** Returns a timed bucket. For values that are too large for that, only the mean is weighted. */
+export function packTiming(tier: Tier, figures: WeightedFigures, timing: Timing): Bucket {
+  const { base, startMs, minutes } = LAYOUTS[tier];
+  const { atMs, min, max, mean } = figures;
+  const levels = countLevels(figures);
+  const level = min === max ? 0 : Math.round(((timing.last - min) * (levels - 1)) / (max - min));
+
+  let digits = timing.readings - 1;
+  digits = digits * minutes + (PLANS[tier].bucketMs - timing.endMs) / MINUTE_MS;
+  digits = digits * STARTS + timing.firstMs / startMs;
+  digits = digits * levels + level;
+
+  // The sum of a whole hour of such buckets must be exact too.
+  const sumMax = 2 * Math.max(-min, max, 1) * Math.max(base + digits, TIMED_HOUR_MIN);
+  const count = Number.isSafeInteger(sumMax) ? base + digits : timing.readings;
+  return { atMs, count, min, max, sum: min * count + Math.round((mean - min) * count) };
+}
+
+/** Returns the timing of any bucket. A single reading ends when it begins. */
+export function readTiming(bucket: Bucket, tier: Tier): Timing {
+  const { count, min, max, sum } = bucket;
+  const { base, startMs, minutes } = LAYOUTS[tier];
+  if (count < base) {
+    // An hour that was added up from timed minutes doesn't tell how many readings it has.
+    const readings = count < TIMED_MINUTE_MIN ? count : 1;
+    return { readings, firstMs: 0, endMs: minutes * MINUTE_MS, last: sum / count };
+  }
+
+  const levels = countLevels(bucket);
+  const withStart = Math.floor((count - base) / levels);
+  const withEnd = Math.floor(withStart / STARTS);
+  const furtherReadings = Math.floor(withEnd / minutes);
+
+  const level = count - base - withStart * levels;
+  return {
+    readings: furtherReadings + 1,
+    firstMs: (withStart - withEnd * STARTS) * startMs,
+    endMs: (minutes - (withEnd - furtherReadings * minutes)) * MINUTE_MS,
+    last: level === 0 ? min : min + Math.round((level * (max - min)) / (levels - 1)),
+  };
+}
+
+function countLevels({ min, max }: Pick<Bucket, "min" | "max">): number {
+  return Math.min(LEVELS_MAX, max - min + 1);
+}
