@@ -31,7 +31,7 @@ const TIMES = {
     ["at 11:30 pm", "yesterday at 23:30"],
     ["half an hour ago", "today at 15:00"],
     ["on Tuesday", "on 17 Nov"],
-    ["this week", "since yesterday"],
+    ["this week", "since 23 Nov"],
     ["last week", "from 16 Nov to 22 Nov"],
     ["in the last week", "in the last 7 days"],
     ["this month", "since 1 Nov"],

@@ -72,6 +72,14 @@ test("the meeting room means all rooms with such a name, and no others", async (
   );
 });
 
+test("a quiet room is any room that is quiet, even if one has that name", async () => {
+  const rooms = LARGE_OFFICE.rooms.map((room) =>
+    room.room === "sales" ? { ...room, name: "Quiet room" } : room,
+  );
+  const answer = await answerText("is there a free quiet room", { ...LARGE_OFFICE, rooms });
+  assert.match(answer, opening(en("findRoomWith", { room: "Lab" })));
+});
+
 test("the floors of two buildings are never mixed", async () => {
   const rooms = LARGE_OFFICE.rooms.map((room) => ({
     ...room,
