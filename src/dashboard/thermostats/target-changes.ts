@@ -12,7 +12,7 @@ const SEND_DELAY_MS = 700;
 const CONFIRM_MS_MAX = 3_000;
 
 /** A `value` is in °C, and null removes the target. */
-export type TargetChange =
+type TargetChange =
   | { readonly state: "waiting"; readonly value: number; readonly timer: number }
   | { readonly state: "sending" | "saved"; readonly value: number | null }
   | { readonly state: "failed"; readonly failure: FailedRequest };
