@@ -135,7 +135,7 @@ test("an answer never says that the office is empty while someone may still be i
   );
 
   const phone = { ...officeWithOccupancy(allEmpty), people: OFFICE.people };
-  assert.equal(await ask(phone), "Yes. 2 people are in the office: Ana and Rui.");
+  assert.equal(await ask(phone), "Yes. 2 registered people are in the office: Ana and Rui.");
   const guest = await ask({ ...phone, audience: "public" });
   assert.equal(guest, "Yes. At least one registered phone is in the office.");
 });

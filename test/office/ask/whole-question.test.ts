@@ -30,6 +30,7 @@ const ANSWERED = [
   ["what time did the last person leave yesterday", en("visited", { rooms: /Zone 52 at 20:59.*/ })],
   ["was anyone in the lab after 8pm yesterday", opening("No. ", en("notVisited"))],
   ["is the humidity above 30%", en("beyond", { count: 5, quality: /above 30 percent.*/ })],
+  ["how cold did it get last night", opening(en("pastLowest"))],
   ["which heaters are off", opening(en("actuatorOff"))],
 ] as const;
 
@@ -53,6 +54,9 @@ const REFUSED = [
   ...["which rooms have no sensor", "how many laptops are online", "any new devices today"],
   ...["temperature in the kitchen on floor 2", "temperature in the meeting rooms"],
   ...["is there a meeting in the lab", "is the lab at 21 degrees", "what does co2 mean"],
+  ...["temperature upstairs", "temperatura lá em baixo", "how warm was the lab this evening"],
+  ...["when did the last person leave last night", "who was first in yesterday afternoon"],
+  ...["how loud was it after lunch", "when did the last person leave"],
 ];
 
 test("a question is refused if its answer would leave out a part of it", async () => {
@@ -105,4 +109,16 @@ test("a limit without a unit is in the asker's unit", async () => {
   assert.match(await ask("is the lab above 75 degrees"), /^Yes\. Lab: 79\.5/);
   assert.match(await ask("is the lab above 30 celsius"), /^No\. Lab: 26\.4/);
   assert.match(await ask("is the meeting room above 1400"), /^No\. Meeting room: 1340/);
+});
+
+test("a period that is too long for the report isn't said to be calculated", async () => {
+  const view = { ...LARGE_OFFICE, report: async () => [] };
+  assert.match(await answerText("energy this year", view), en("figuresTooLong"));
+  assert.match(await answerText("energy yesterday", view), en("figuresNotReady"));
+});
+
+test("an office without alerts says so", async () => {
+  const nodes = LARGE_OFFICE.nodes.filter(({ state }) => state === "online");
+  const answer = await answerText("any alerts?", { ...LARGE_OFFICE, nodes, problems: [] });
+  assert.match(answer, opening(en("noAlerts")));
 });

@@ -67,16 +67,8 @@ export const answerDevices: Answering<"devices"> = (
   }
 
   if (name === "") {
-    if (every === "count") {
-      const here = view.devices.filter((host) => host.state === "here" && isRegistered(view, host));
-      const text = phrasing.text("devicesOwned", { count: String(here.length) });
-      return [
-        { text },
-        unregisteredCountLine(view, phrasing),
-        ...uncheckedCountLines(view, phrasing),
-        ...incompleteLines(view, phrasing),
-      ];
-    }
+    if (every === "count")
+      return [...countLines(view, phrasing), ...incompleteLines(view, phrasing)];
 
     const registered = view.devices.filter((host) => isRegistered(view, host));
     if (every === undefined || registered.length === 0)
@@ -180,21 +172,18 @@ function incompleteLines({ subnets }: AskView, phrasing: Phrasing): Lines {
   return firstLines(phrasing, lines);
 }
 
-/** Counts the unregistered hosts other than Pis, without listing the phones of visitors. */
-function unregisteredCountLine(view: AskView, phrasing: Phrasing): AnswerLine {
-  if (view.hidesDevices) return { text: phrasing.noData("devicesHidden") };
+/** Counts all hosts that are here, and then those that no Pi can check. */
+function countLines(view: AskView, phrasing: Phrasing): Lines {
+  const here = view.devices.filter(({ state }) => state === "here");
+  const text = phrasing.text("devicesHere", { count: String(here.length) });
+  const unchecked = view.devices.filter(({ state }) => state === "unknown").length;
+  const lines: AnswerLine[] = [
+    { text, ageMs: 0, sources: [...new Set(here.flatMap(({ seen_by }) => seen_by))] },
+  ];
+  if (view.hidesDevices) lines.push({ text: phrasing.text("devicesOnlyRecorded") });
+  if (unchecked === 0) return lines;
 
-  const unregistered = view.devices.filter(
-    (device) => device.state === "here" && !isRegistered(view, device) && device.node === undefined,
-  );
-  const text = phrasing.text("devicesUnowned", { count: String(unregistered.length) });
-  return { text, ageMs: 0, sources: [...new Set(view.devices.flatMap(({ seen_by }) => seen_by))] };
-}
-
-/** Counts the hosts for which no Pi can tell whether they are on the network. */
-function uncheckedCountLines(view: AskView, phrasing: Phrasing): Lines {
-  const count = view.devices.filter(({ state }) => state === "unknown").length;
-  return count === 0 ? [] : [{ text: phrasing.text("devicesUnchecked", { count: String(count) }) }];
+  return [...lines, { text: phrasing.text("devicesUnchecked", { count: String(unchecked) }) }];
 }
 
 function isRegistered({ hiddenPhones }: AskView, { mac, person, name }: HostDocument): boolean {

@@ -48,7 +48,9 @@ export const answerNodes: Answering<"nodes"> = (view, phrasing, { where, kind, a
     isWithin(where, roomView.room) ? allReadings(roomView) : [],
   );
   const workingSensors = new Set(readings.flatMap(({ stale, sensor }) => (stale ? [] : sensor)));
+  const rooms = phrasing.place(view, where);
   const goodNews = [
+    ...(troubles.length + suggestions.length > 0 ? [] : [phrasing.text("noAlerts", { rooms })]),
     phrasing.text(online.length === 1 ? "nodeFine" : sentenceForSeveral, placeholders),
     ...(workingSensors.size === 0
       ? []

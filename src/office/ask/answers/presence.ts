@@ -9,7 +9,6 @@
 // booked.
 
 import { groupBy } from "#base/group-by";
-import type { Millis } from "#base/time/time";
 import { endOfDay } from "#base/time/week";
 import { roomState } from "../../rooms/room-state.ts";
 import type { FullRoomView } from "../../rooms/views.ts";
@@ -178,11 +177,6 @@ function unmonitoredRoomLines(view: AskView, phrasing: Phrasing): Lines {
   return [{ text: phrasing.text("noSensorIn", { rooms }) }];
 }
 
-/** Returns the time since someone last moved or passed a door, or Infinity if it is unknown. */
-export function quietMs(occupancy: FullRoomView["occupancy"]): Millis {
-  return Math.min(occupancy?.movedMs ?? Infinity, occupancy?.passedMs ?? Infinity);
-}
-
 /** Builds a line with the age and sources of the rooms' motion and counter readings. */
 function sensorLine(text: string, rooms: readonly FullRoomView[]): AnswerLine {
   const sources = rooms.flatMap(({ occupancy }) => occupancy?.sources ?? []);
@@ -267,7 +261,7 @@ function describeOccupancy(
     room: phrasing.room(room),
     count: String(count),
     moved: phrasing.ago(movedMs),
-    span: phrasing.span(quietMs(found.occupancy)),
+    span: phrasing.span(movedMs),
   });
   const answer = wanted && yesOrNo(phrasing, wanted, availability);
   const parts = [answer, detected, bookingText(view, phrasing, room)];
@@ -284,7 +278,7 @@ function occupancySentence(view: AskView, found: FullRoomView): SentenceName {
     return isMoving ? "roomTaken" : "roomLately";
   }
   if (state === "empty") return "roomEmpty";
-  if (state === "free") return Number.isFinite(quietMs(occupancy)) ? "roomFreeFor" : "roomFree";
+  if (state === "free") return occupancy?.movedMs === undefined ? "roomFree" : "roomFreeFor";
 
   // The room is booked. Its name is enough, because the booking is described next.
   return "roomOnly";

@@ -77,9 +77,8 @@ function targetLine(view: AskView, phrasing: Phrasing, target: Target): AnswerLi
   if (reading === undefined || reading.stale) return { text, sources };
 
   const value = phrasing.value(target.kind, reading.value);
-  const difference = Number(reading.value) - Number(target.value);
-  const apart = phrasing.apart(target.kind, Math.abs(difference));
-  const sentenceIfApart = difference > 0 ? "targetAbove" : "targetBelow";
+  const apart = phrasing.apart(target.kind, Number(reading.value), Number(target.value));
+  const sentenceIfApart = reading.value > target.value ? "targetAbove" : "targetBelow";
   // The target counts as reached if both values look the same after rounding.
   const sentence = value === slots.value ? "targetNow" : sentenceIfApart;
   return { text: `${text} ${phrasing.text(sentence, { value, apart })}`, sources };

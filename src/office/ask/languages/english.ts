@@ -59,8 +59,8 @@ const VOCABULARY: Vocabulary = {
   },
   degrees: {
     temperature: {
-      above: "warmest, hottest",
-      below: "coldest, coolest",
+      above: "warmest, hottest, how hot did it get",
+      below: "coldest, coolest, how cold did it get",
     },
     humidity: {
       above: "most humid, dampest",
@@ -154,7 +154,7 @@ const VOCABULARY: Vocabulary = {
       conference room, boardroom, meetingroom, room of meetings, room of meeting, meetings room,
       conf room
     `,
-    "open space": "open plan, open office, main room, main office",
+    "open space": "open plan, open office",
     reception: "lobby, front desk, entrance",
     entrance: "lobby, reception, foyer",
     lobby: "entrance, reception, foyer",

@@ -1,4 +1,4 @@
-// Reads the scope of a question: the floor or building that it names ("upstairs"), and the rooms or
+// Reads the scope of a question: the floor or building that it names ("floor 2"), and the rooms or
 // people that it leaves out ("except the lab").
 //
 // The question is then answered from a view of the office that only contains this scope. That way,
@@ -128,7 +128,7 @@ function findPlace(terms: readonly Term[], { rooms }: AskView) {
   return { place: { floors: found.floors, building, match }, placeWords };
 }
 
-/** Finds "floor 3", "the second floor", "upstairs", or the name of a floor. */
+/** Finds "floor 3", "the second floor", or the name of a floor. It never guesses a floor. */
 function findFloors(terms: readonly Term[], rooms: AskView["rooms"]) {
   const floors = [...new Set(rooms.flatMap(({ floor }) => floor ?? []))];
   const floorWord = terms.find((term) => is(term, "floor"));
@@ -146,22 +146,10 @@ function findFloors(terms: readonly Term[], rooms: AskView["rooms"]) {
   const number = besideFloorWord.find(
     (term) => is(term, "number", "ordinal") && !is(term, "filler"),
   );
-  if (number !== undefined) {
-    const onLevel = floors.filter((floor) => parseLevel(floor) === number.number);
-    return { floors: onLevel, words: [floorWord, number] };
-  }
+  if (number === undefined) return undefined;
 
-  // We don't know where the asker is. So "upstairs" means every floor except the lowest, and
-  // "downstairs" means every floor except the highest.
-  const stairs = terms.find((term) => is(term, "upstairs", "downstairs"));
-  if (stairs === undefined) return undefined;
-
-  const levels = floors
-    .filter((floor) => !Number.isNaN(parseLevel(floor)))
-    .sort((a, b) => parseLevel(a) - parseLevel(b));
-  // The ground floor isn't upstairs, even if there is a basement.
-  const upper = levels.slice(1).filter((floor) => parseLevel(floor) > 0);
-  return { floors: is(stairs, "upstairs") ? upper : levels.slice(0, -1), words: [stairs] };
+  const onLevel = floors.filter((floor) => parseLevel(floor) === number.number);
+  return { floors: onLevel, words: [floorWord, number] };
 }
 
 /** Returns 2 for a floor named "2", "2nd floor" or "second", and NaN if the name has no level. */

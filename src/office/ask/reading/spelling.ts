@@ -3,7 +3,7 @@
 
 import { editDistance } from "#base/text/edit-distance";
 
-/** In words shorter than this, only swapped and missing letters are corrected. */
+/** In words shorter than this, only swapped letters are corrected. */
 const TYPO_LENGTH_MIN = 5;
 const TWO_TYPOS_LENGTH_MIN = 8;
 const KEYBOARD_ROWS = ["qwertyuiop", "asdfghjkl", "zxcvbnm"] as const;
@@ -42,7 +42,7 @@ export function correctTypo(word: string, known: Iterable<string>): string | und
     if (Math.abs(candidate.length - word.length) > fewestEdits || !beginsLike(word, candidate))
       continue;
     const isShort = Math.min(candidate.length, word.length) < TYPO_LENGTH_MIN;
-    if (isShort && !isSwapped(word, candidate) && !isMissingLetter(word, candidate)) continue;
+    if (isShort && !isSwapped(word, candidate)) continue;
 
     // Two more letters at the end make a different word: "recently" isn't a typo for "recent".
     if (word.slice(0, -2) === candidate) continue;
@@ -66,15 +66,6 @@ export function correctTypo(word: string, known: Iterable<string>): string | und
  */
 function beginsLike(word: string, candidate: string): boolean {
   return word[0] === candidate[0] || (word[0] === candidate[1] && word[1] === candidate[0]);
-}
-
-/**
- * Whether a four-letter word seems to lack a letter. "Ligt" has so few vowels that it is unlikely
- * to be a different word.
- */
-function isMissingLetter(word: string, candidate: string): boolean {
-  const vowels = word.match(/[aeiou]/g) ?? [];
-  return vowels.length < 2 && word.length === TYPO_LENGTH_MIN - 1 && candidate.length > word.length;
 }
 
 /** Whether two words have the same letters in any order, such as "tmep" and "temp". */
