@@ -56,7 +56,8 @@ const REFUSED = [
   ...["is there a meeting in the lab", "is the lab at 21 degrees", "what does co2 mean"],
   ...["temperature upstairs", "temperatura lá em baixo", "how warm was the lab this evening"],
   ...["when did the last person leave last night", "who was first in yesterday afternoon"],
-  ...["how loud was it after lunch", "when did the last person leave"],
+  ...["how loud was it after lunch", "when did the last person leave today"],
+  ...["how many people work here", "how long has the window been closed"],
 ];
 
 test("a question is refused if its answer would leave out a part of it", async () => {
@@ -121,4 +122,13 @@ test("an office without alerts says so", async () => {
   const nodes = LARGE_OFFICE.nodes.filter(({ state }) => state === "online");
   const answer = await answerText("any alerts?", { ...LARGE_OFFICE, nodes, problems: [] });
   assert.match(answer, opening(en("noAlerts")));
+});
+
+test("an answer names a room whose readings only cover a part of the period", async () => {
+  const summary: typeof LARGE_OFFICE.summary = async (query) => {
+    const whole = await LARGE_OFFICE.summary(query);
+    return whole && query.room === "lab" ? { ...whole, atMs: query.toMs - 1 } : whole;
+  };
+  const answer = await answerText("average temperature yesterday", { ...LARGE_OFFICE, summary });
+  assert.match(answer, en("pastMissing", { rooms: "Lab" }));
 });

@@ -155,9 +155,7 @@ const VOCABULARY: Vocabulary = {
       conf room
     `,
     "open space": "open plan, open office",
-    reception: "lobby, front desk, entrance",
-    entrance: "lobby, reception, foyer",
-    lobby: "entrance, reception, foyer",
+    reception: "lobby, front desk",
     hallway: "corridor",
     corridor: "hallway",
     storage: "storage room, storeroom, store room",
