@@ -4,8 +4,8 @@
 
 import type { Kind } from "#base/readings/kind";
 import { type Millis, SECOND_MS } from "#base/time/time";
-import { type SensorRun, validUntilMs } from "./sensor-runs.ts";
-import { isTimed, readTiming } from "./storage/timing.ts";
+import { lengthOf, type SensorRun, validUntilMs } from "./sensor-runs.ts";
+import { emptyTiming, isTimed, readTiming } from "./storage/timing.ts";
 import { countSteps, findStep, startOfStep, type TimeAxis } from "./time-axis.ts";
 
 export interface Axis extends TimeAxis {
@@ -17,6 +17,14 @@ export interface ValidPeriod {
   readonly fromMs: Millis;
   toMs: Millis;
 }
+
+interface LastingValue {
+  value: number;
+  fromMs: Millis;
+  toMs: Millis;
+}
+
+const NEVER: Millis = -Infinity;
 
 /** A sensor's figures for each step, in the stored unit, such as hundredths. NaN means no value. */
 export class SensorSteps {
@@ -31,10 +39,23 @@ export class SensorSteps {
   readonly periods: ValidPeriod[] = [];
   /** Whether the mean of an hour was stored without weighting its readings by time. */
   hasUntimedHours = false;
+  // The next fields are reused for each bucket, which spares the garbage collector.
+  /** The last value so far, which applies until it is invalid or the next reading comes. */
+  private readonly held: LastingValue = { value: Number.NaN, fromMs: NEVER, toMs: NEVER };
+  /** The mean and the range of the current bucket, from its first reading to its end. */
+  private readonly within = {
+    value: Number.NaN,
+    fromMs: NEVER,
+    toMs: NEVER,
+    min: Number.NaN,
+    max: Number.NaN,
+  };
+  private readonly timing = emptyTiming();
+  private period: ValidPeriod = { fromMs: NEVER, toMs: NEVER };
   /** The step that was last looked up. Values arrive in order, so it is usually the next one too. */
   private step = -1;
-  private stepFromMs: Millis = 0;
-  private stepToMs: Millis = 0;
+  private stepFromMs: Millis = NEVER;
+  private stepToMs: Millis = NEVER;
 
   /** The runs must be in the order of `sortRuns`. */
   constructor(
@@ -53,50 +74,58 @@ export class SensorSteps {
   }
 
   private addRuns(runs: readonly SensorRun[]): void {
-    const { kind, stepMs } = this.axis;
-    const isOnOffState = kind === "heating" || kind === "cooling";
-    // The last value so far, and the period for which it applies unless a reading comes first.
-    let held = Number.NaN;
-    let heldFromMs = 0;
-    let heldToMs = 0;
-
     for (const run of runs) {
-      const { tier, buckets, shiftMs } = run;
-      // An hour that was imported from an export counts the seconds that it covers.
-      const countsSeconds = run.holdMs === 0 && tier === "hour";
-
-      for (let index = 0; index < buckets.length; index++) {
-        const bucket = buckets.get(index);
-        const { atMs, count, min, max, sum } = bucket;
-        const timing = readTiming(bucket, tier);
-        // Stored minutes know their readings to the second, and single readings must agree with them.
-        const fromMs = Math.floor((atMs + shiftMs + timing.firstMs) / SECOND_MS) * SECOND_MS;
-        const toMs = fromMs + timing.endMs - timing.firstMs;
-
-        this.addValue(held, heldFromMs, Math.min(heldToMs, fromMs));
-        this.addReadings(min, max, fromMs);
-        this.addValue(sum / count, fromMs, toMs);
-
-        const isOrderLost = min !== max && !isTimed(bucket, tier);
-        this.hasUntimedHours ||= isOrderLost && tier === "hour";
-        // If a heater was both on and off in such a bucket, we don't know its final state.
-        const isUnknown = isOrderLost && isOnOffState && timing.endMs <= stepMs;
-        held = isUnknown ? Number.NaN : timing.last;
-        heldFromMs = toMs;
-        heldToMs = validUntilMs(run, atMs, atMs + timing.endMs);
-
-        const coveredToMs = countsSeconds ? fromMs + count * SECOND_MS : Infinity;
-        // A reading counts even if its device failed in the same moment.
-        this.addPeriod(fromMs, Math.max(fromMs + 1, Math.min(coveredToMs, heldToMs)));
-      }
+      for (let index = 0; index < run.buckets.length; index++) this.addBucket(run, index);
     }
-    this.addValue(held, heldFromMs, heldToMs);
+    this.addValue(this.held);
   }
 
-  /** Adds a value to each step that overlaps a period, weighted by the length of the overlap. */
-  private addValue(value: number, fromMs: Millis, toMs: Millis): void {
-    if (Number.isNaN(value)) return;
+  private addBucket(run: SensorRun, index: number): void {
+    const { held, within, timing } = this;
+    const { tier, shiftMs } = run;
+    const bucket = run.buckets.get(index);
+    const { atMs, count, min, max, sum } = bucket;
+    readTiming(bucket, tier, timing);
 
+    // Stored minutes know their readings to the second, and single readings must agree with them.
+    within.fromMs = Math.floor((atMs + shiftMs + timing.firstMs) / SECOND_MS) * SECOND_MS;
+    within.toMs = within.fromMs + timing.endMs - timing.firstMs;
+    within.value = sum / count;
+    within.min = min;
+    within.max = max;
+
+    held.toMs = Math.min(held.toMs, within.fromMs);
+    if (held.fromMs < held.toMs) this.addValue(held);
+    this.addReadings(within);
+    this.addValue(within);
+
+    const validToMs = validUntilMs(run, atMs, atMs + timing.endMs);
+    held.value = timing.last;
+    held.fromMs = within.toMs;
+    held.toMs = validToMs;
+    if (min !== max && !isTimed(bucket, tier)) this.noteLostOrder(run);
+
+    // An hour that was imported from an export counts the seconds that it covers.
+    const countsSeconds = run.holdMs === 0 && tier === "hour";
+    const coveredToMs = countsSeconds ? within.fromMs + count * SECOND_MS : Infinity;
+    // A reading counts even if its device failed in the same moment.
+    const toMs = Math.max(within.fromMs + 1, Math.min(coveredToMs, validToMs));
+    if (within.fromMs <= this.period.toMs) this.period.toMs = toMs;
+    else this.beginPeriod(within.fromMs, toMs);
+  }
+
+  /** Handles a bucket that has different values, but doesn't say which of them came last. */
+  private noteLostOrder(run: SensorRun): void {
+    const { kind, stepMs } = this.axis;
+    this.hasUntimedHours ||= run.tier === "hour";
+
+    // If a heater was both on and off, we can't repeat its final state in the following steps.
+    const isOnOffState = kind === "heating" || kind === "cooling";
+    if (isOnOffState && lengthOf(run) <= stepMs) this.held.toMs = this.held.fromMs;
+  }
+
+  /** Adds a value to each step that overlaps its period, weighted by the length of the overlap. */
+  private addValue({ value, fromMs, toMs }: LastingValue): void {
     const { mean, min, max, validMs } = this;
     const endMs = Math.min(toMs, this.axis.toMs);
     for (let atMs = Math.max(fromMs, this.axis.fromMs); atMs < endMs; atMs = this.stepToMs) {
@@ -110,20 +139,18 @@ export class SensorSteps {
   }
 
   /** Adds the range of a bucket's readings to the step in which they begin. */
-  private addReadings(lowest: number, highest: number, atMs: Millis): void {
-    if (atMs < this.axis.fromMs || atMs >= this.axis.toMs) return;
+  private addReadings({ fromMs, min, max }: SensorSteps["within"]): void {
+    if (fromMs < this.axis.fromMs || fromMs >= this.axis.toMs) return;
 
-    const { min, max } = this;
-    const step = this.findStep(atMs);
+    const step = this.findStep(fromMs);
     this.hasReading[step] = 1;
-    if (lowest < (min[step] as number)) min[step] = lowest;
-    if (highest > (max[step] as number)) max[step] = highest;
+    if (min < (this.min[step] as number)) this.min[step] = min;
+    if (max > (this.max[step] as number)) this.max[step] = max;
   }
 
-  private addPeriod(fromMs: Millis, toMs: Millis): void {
-    const last = this.periods[this.periods.length - 1];
-    if (last !== undefined && fromMs <= last.toMs) last.toMs = toMs;
-    else this.periods.push({ fromMs, toMs });
+  private beginPeriod(fromMs: Millis, toMs: Millis): void {
+    this.period = { fromMs, toMs };
+    this.periods.push(this.period);
   }
 
   private findStep(atMs: Millis): number {

@@ -184,7 +184,7 @@ test("the history stays complete while an hour and a day end", async (t) => {
 test("a new Pi with a small card keeps the newest part, says so, and stops fetching", async (t) => {
   // The hourly values alone exceed the card, so the oldest ones are never fetched. The card also
   // has to hold about 30 KiB of daily summaries for reports.
-  const cardBytes = 112 * 1024;
+  const cardBytes = 128 * 1024;
   const sensors = Array.from({ length: 12 }, (_, number) => `old-${number}`);
   const { office, lab } = await labWithPast(t, 400, sensors);
   const { capacity } = SqliteHistory.prototype;

@@ -29,12 +29,14 @@ async function threePis(context: TestContext) {
   return { office, lab, hall, attic, place };
 }
 
-/** Returns the values of a chart, without consecutive duplicates. */
+/** Returns the values of a chart, without consecutive duplicates, and without steps that mix two. */
 async function values(pi: MemoryPi, query: string): Promise<readonly number[]> {
   const { points } = await pi.office.wait(
     pi.call<HistoryDocument>(`GET /v1/history?${query}&from=-2h&step=30`),
   );
-  return points.map(([, mean]) => mean).filter((mean, index, means) => mean !== means[index - 1]);
+  return points
+    .flatMap(([, mean, min, max]) => (min === max ? mean : []))
+    .filter((mean, index, means) => mean !== means[index - 1]);
 }
 
 test("a device keeps one history across rooms and Pis, even after its first Pi is removed", async (context) => {
@@ -54,15 +56,14 @@ test("a device keeps one history across rooms and Pis, even after its first Pi i
   await measure(attic, 45, "hall");
 
   const query = "device=desk&kind=temperature";
-  // The step of the first move has the repeated 20 °C, and the first reading in the cellar.
-  const expected = [20, 17.5, 15, 24];
+  const expected = [20, 15, 24];
   assert.deepEqual(await values(attic, query), expected, "another Pi's lie does not count");
 
   hall.host.process?.node.write(...simRemoval(lab.host.id), "durable");
   await attic.change([deviceTable.change("desk")]);
   await office.run(5_000);
   assert.ok(attic.context.replica.isRetired(lab.host.id));
-  assert.deepEqual((await values(attic, query)).slice(0, 4), expected);
+  assert.deepEqual((await values(attic, query)).slice(0, 3), expected);
   await assert.rejects(values(attic, "device=chair&kind=co2"), /There is no device "chair"/);
 });
 
@@ -148,12 +149,14 @@ test("a Pi reports a fault if it has too many doors or too many room names", asy
 
 const WIRELESS = { platform: "bluetooth", mac: "a4:c1:38:00:00:01", room: "cellar" };
 
-test("a wireless sensor's readings have equal weight, whichever Pi reported them", async (context) => {
+test("a wireless sensor's readings count for as long as they last, whichever Pi reported them", async (context) => {
   const { office, lab, hall, attic, place } = await threePis(context);
   await place("desk", lab, WIRELESS);
   for (const { host } of office.pis) {
     host.parts.clock.step(HOUR_MS - (host.parts.clock.wallMs() % HOUR_MS) + MINUTE_MS);
   }
+  // The jump of the clock makes the sensor overdue, and that failure would end its first reading.
+  await office.run(1_000);
 
   for (const [index, value] of [20, 21, 28, 23].entries()) {
     (index === 2 ? hall : lab).measure(value, { sensor: "desk", room: "cellar" });

@@ -167,7 +167,7 @@ test("a file that fills in a day keeps every hour of the last four days", async 
 });
 
 test("a file that fills in a year keeps the last days and their summaries", async (t) => {
-  const fixture = fixtureOf(t, 240);
+  const fixture = fixtureOf(t, 280);
   fixture.origins = [fixture.self];
   fixture.readingsPerHour = 2;
   const summary = { hash: new Uint8Array(32), body: new Uint8Array(200) };

@@ -61,11 +61,6 @@ class Office {
     await this.measureAt(lastHourMs + 2 * HOUR_MS + MINUTE_MS);
     await this.waitForSegments(lastHourMs);
 
-    const expected = [...this.hours].map(([hourMs, values]) => [
-      instant(hourMs),
-      Math.min(...values),
-      Math.max(...values),
-    ]);
     const period = `from=${instant(START_MS)}&to=${instant(this.nowMs + HOUR_MS)}&step=1h`;
     for (const node of this.nodes) {
       let chart: HistoryDocument | undefined;
@@ -74,13 +69,18 @@ class Office {
         return chart?.complete === true;
       });
 
-      // Other points only repeat the last reading.
-      const points = chart?.points.filter(([time]) => this.hours.has(Date.parse(time)));
-      assert.deepEqual(
-        points?.map(([time, , min, max]) => [time, min, max]),
-        expected,
-        node.name,
-      );
+      // An hour can also begin with the value that is left over from the one before.
+      let before: number[] = [];
+      for (const [hourMs, values] of this.hours) {
+        const [, , min, max] = chart?.points.find(([time]) => time === instant(hourMs)) ?? [];
+        const ranges = [values, [...before, ...values]].map((all) => [
+          Math.min(...all),
+          Math.max(...all),
+        ]);
+        const isRight = ranges.some(([lowest, highest]) => min === lowest && max === highest);
+        assert.ok(isRight, `${node.name} has ${min} to ${max} at ${instant(hourMs)}`);
+        before = values.slice(-1);
+      }
     }
   }
 }

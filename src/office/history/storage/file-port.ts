@@ -168,6 +168,8 @@ export interface HistoryFile {
   starts(tier: Tier): readonly Millis[];
   /** Like `starts`, for one origin. Spans that have an early roll-up are left out. */
   startsOf(origin: NodeId, tier: Tier): readonly Millis[];
+  /** Like `starts`, for one series. */
+  startsOfSeries(series: number, tier: Tier): readonly Millis[];
   /** Returns the earliest start time from `fromMs` on, or Infinity if there is none. */
   firstMs(tier: Tier, fromMs: Millis): Millis;
   /** Returns the spans that were most recently deleted for lack of space. */

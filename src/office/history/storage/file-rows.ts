@@ -163,6 +163,9 @@ export function prepareStatements(db: Database) {
       `SELECT ${head}, ${named("body")} FROM segments WHERE ${range} ORDER BY start_ms`,
     ),
     heads: sql<Range, HeadRow>(`SELECT ${head} FROM segments WHERE ${range} ORDER BY start_ms`),
+    seriesStarts: sql<[tier: number, series: number], Millis>(
+      "SELECT start_ms FROM segments WHERE tier = ? AND series = ? ORDER BY start_ms",
+    ).pluck(),
     // The segments before `beforeMs` that a finished roll-up covers. If `coarse` equals `fine`, each
     // segment covers itself, so no roll-up is needed. `start_ms - start_ms % @spanMs` is the start
     // of the covering span.

@@ -153,6 +153,10 @@ export class SqliteHistory implements HistoryFile, Copyable {
     return rows.map(headOf);
   }
 
+  startsOfSeries(series: number, tier: Tier): readonly Millis[] {
+    return this.read((sql) => sql.seriesStarts.all(TIERS.indexOf(tier), series), []);
+  }
+
   head({ series, tier, startMs }: SegmentId): SegmentHead | undefined {
     return this.heads({ series, tier, fromMs: startMs, toMs: startMs + 1 })[0];
   }

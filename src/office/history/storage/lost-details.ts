@@ -4,7 +4,7 @@
 import type { Millis } from "#base/time/time";
 import type { PackedSegment } from "./segment.ts";
 import { PLANS } from "./tiers.ts";
-import { readTiming } from "./timing.ts";
+import { emptyTiming, readTiming } from "./timing.ts";
 
 /** Returns the periods within a segment's span in which a roll-up has more readings, oldest first. */
 export function findLostDetails(
@@ -14,6 +14,7 @@ export function findLostDetails(
   const { bucketMs } = PLANS[rollUp.tier];
   const summaries = rollUp.buckets.between(startMs - 1, startMs + PLANS[tier].spanMs);
   const lost: [Millis, Millis][] = [];
+  const timing = emptyTiming();
   let next = 0;
 
   for (let index = 0; index < summaries.length; index++) {
@@ -23,7 +24,7 @@ export function findLostDetails(
     let detailed = 0;
     for (; next < buckets.length && buckets.get(next).atMs < endMs; next++) {
       const bucket = buckets.get(next);
-      if (bucket.atMs >= atMs) detailed += readTiming(bucket, tier).readings;
+      if (bucket.atMs >= atMs) detailed += readTiming(bucket, tier, timing).readings;
     }
     if (detailed < readTiming(summary, rollUp.tier).readings) lost.push([atMs, endMs]);
   }

@@ -17,6 +17,7 @@ import { mergeReadings, mergeSegments } from "./merge.ts";
 import { PackedBuckets } from "./packed-buckets.ts";
 import { rollUpSorted } from "./roll-up.ts";
 import {
+  ALL_BUCKETS,
   BUCKETS_MAX,
   decodePacked,
   encodeSegment,
@@ -24,6 +25,7 @@ import {
   packSegment,
   type Segment,
   unpackSegment,
+  type Wanted,
 } from "./segment.ts";
 import type { SeriesState } from "./series-index.ts";
 import { coarserThan, finerThan, PLANS, spanStart, type Tier } from "./tiers.ts";
@@ -113,15 +115,21 @@ export class SegmentStore {
 
   /** Returns the start of each span of a tier that has readings, including the open hours. */
   listStarts({ number: series, open }: SeriesState, tier: Tier): readonly Millis[] {
-    const starts = this.file.heads({ series, tier }).map(({ startMs }) => startMs);
+    const starts = this.file.startsOfSeries(series, tier);
     return tier === "raw" ? [...starts, ...open.keys()] : starts;
   }
 
-  /** Returns the same segments as `range`, with packed buckets. */
-  packed(state: SeriesState, tier: Tier, fromMs: Millis, toMs: Millis): readonly PackedSegment[] {
+  /** Returns the same segments as `range`, with packed buckets. They may lack unwanted ones. */
+  packed(
+    state: SeriesState,
+    tier: Tier,
+    fromMs: Millis,
+    toMs: Millis,
+    wanted = ALL_BUCKETS,
+  ): readonly PackedSegment[] {
     const rows = this.file.segments({ series: state.number, tier, fromMs, toMs });
     return rows.flatMap((row) => {
-      const segment = this.decode(state, row);
+      const segment = this.decode(state, row, wanted);
       if (segment === undefined || tier === "raw") return segment ?? [];
 
       const endMs = row.startMs + PLANS[tier].spanMs;
@@ -134,11 +142,12 @@ export class SegmentStore {
     });
   }
 
-  /** Returns the stored roll-ups that overlap a period, apart from early ones. */
-  finishedRollUps(state: SeriesState, tier: Tier, fromMs: Millis, toMs: Millis): PackedSegment[] {
+  /** Returns the wanted buckets of the stored roll-ups, apart from early ones. */
+  finishedRollUps(state: SeriesState, tier: Tier, wanted: Wanted): PackedSegment[] {
+    const [fromMs, toMs] = wanted;
     const range = { series: state.number, tier, fromMs: spanStart(tier, fromMs), toMs };
     const finished = this.file.segments(range).filter(({ seal }) => seal !== "early");
-    return finished.flatMap((row) => this.decode(state, row) ?? []);
+    return finished.flatMap((row) => this.decode(state, row, wanted) ?? []);
   }
 
   /** Returns the intact segments that start at or after `fromMs`, and before `toMs`. */
@@ -188,10 +197,14 @@ export class SegmentStore {
     return row && segment && { row, segment };
   }
 
-  private decode(state: SeriesState, row: SegmentRow): PackedSegment | undefined {
+  private decode(
+    state: SeriesState,
+    row: SegmentRow,
+    wanted = ALL_BUCKETS,
+  ): PackedSegment | undefined {
     const { body, hash, tier, startMs } = row;
     const isIntact = Buffer.compare(this.hash(body), hash) === 0;
-    const decoded = isIntact ? decodePacked(body) : undefined;
+    const decoded = isIntact ? decodePacked(body, wanted) : undefined;
     if (decoded?.ok && decoded.value.startMs === startMs && decoded.value.tier === tier) {
       return decoded.value;
     }

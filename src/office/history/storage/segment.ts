@@ -93,14 +93,18 @@ export function decodeSegment(body: Uint8Array): Result<Segment> {
   return read.ok ? ok(unpackSegment(read.value)) : read;
 }
 
-/** Like `decodeSegment`, without an object for each bucket. */
-export function decodePacked(body: Uint8Array): Result<PackedSegment> {
+/** The buckets that begin in this period are wanted. Its end is exclusive. */
+export type Wanted = readonly [fromMs: Millis, toMs: Millis];
+export const ALL_BUCKETS: Wanted = [-Infinity, Infinity];
+
+/** Like `decodeSegment`, without an object for each bucket. It stops after the wanted buckets. */
+export function decodePacked(body: Uint8Array, wanted = ALL_BUCKETS): Result<PackedSegment> {
   if (body.length > SEGMENT_BYTES_MAX) return err("the segment is too long");
-  const read = attempt(() => readSegment(new ByteReader(body)));
+  const read = attempt(() => readSegment(new ByteReader(body), wanted));
   return read.ok ? read.value : read;
 }
 
-function readSegment(reader: ByteReader): Result<PackedSegment> {
+function readSegment(reader: ByteReader, wanted: Wanted): Result<PackedSegment> {
   if (reader.varint() !== FORMAT) return err("unknown segment format");
   // Read four texts, in the order in which `encodeSegment` wrote them.
   const [origin, sensor, kind, room] = [0, 1, 2, 3].map(() => fromUtf8(reader.block()));
@@ -118,9 +122,8 @@ function readSegment(reader: ByteReader): Result<PackedSegment> {
     return err("the segment starts at an invalid time");
   if (count > BUCKETS_MAX) return err("the segment has too many readings");
 
-  const buckets = readBuckets(reader, { kind, tier, startMs }, count);
+  const buckets = readBuckets(reader, { kind, tier, startMs }, count, wanted);
   if (!buckets.ok) return buckets;
-  if (!reader.done) return err("extra bytes after the segment");
   const series = { origin: id, sensor, kind, room };
   return ok({ series, tier, startMs, holdMs, buckets: buckets.value });
 }
@@ -129,16 +132,19 @@ function readBuckets(
   reader: ByteReader,
   { kind, tier, startMs }: Pick<SeriesName, "kind"> & Pick<Segment, "tier" | "startMs">,
   length: number,
+  [fromMs, toMs]: Wanted,
 ): Result<PackedBuckets> {
-  const buckets = PackedBuckets.ofLength(length);
   const { bucketMs, spanMs } = PLANS[tier];
+  const buckets = PackedBuckets.ofLength(Math.min(length, Math.ceil((toMs - fromMs) / bucketMs)));
   const isRaw = tier === "raw";
   let offsetMs = 0;
   let min = 0;
   let lowest = Infinity;
   let highest = -Infinity;
+  let kept = 0;
+  let index = 0;
 
-  for (let index = 0; index < length; index++) {
+  for (; index < length; index++) {
     const deltaMs = reader.varint() * bucketMs;
     if (index > 0 && deltaMs === 0) return err("two readings have the same time");
     offsetMs += deltaMs;
@@ -149,14 +155,20 @@ function readBuckets(
 
     if (offsetMs >= spanMs || count < 1 || !Number.isSafeInteger(sum) || sum > max * count)
       return err("a reading is impossible");
-    buckets.set(index, { atMs: startMs + offsetMs, count, min, max, sum });
+
+    const atMs = startMs + offsetMs;
+    if (atMs >= toMs) break;
+    if (atMs < fromMs) continue;
+
+    buckets.set(kept++, { atMs, count, min, max, sum });
     lowest = Math.min(lowest, min);
     highest = Math.max(highest, max);
   }
 
   const isPossible = (steps: number) => isPlausible(kind, fromSteps(kind, steps));
-  if (length > 0 && ![lowest, highest].every(isPossible)) return err("a reading is impossible");
-  return ok(buckets);
+  if (kept > 0 && ![lowest, highest].every(isPossible)) return err("a reading is impossible");
+  if (index === length && !reader.done) return err("extra bytes after the segment");
+  return ok(buckets.slice(0, kept));
 }
 
 function isValidName(text: string | undefined): text is string {

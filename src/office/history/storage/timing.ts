@@ -69,28 +69,37 @@ export function packTiming(tier: Tier, figures: WeightedFigures, timing: Timing)
   return { atMs, count, min, max, sum: min * count + Math.round((mean - min) * count) };
 }
 
-/** Returns the timing of any bucket. A single reading ends when it begins. */
-export function readTiming(bucket: Bucket, tier: Tier): Timing {
+/**
+ * Returns the timing of any bucket. A single reading ends when it begins. Loops over many buckets
+ * pass an object to fill, which spares the garbage collector.
+ */
+export function readTiming(bucket: Bucket, tier: Tier, timing = emptyTiming()): Timing {
   const { count, min, max, sum } = bucket;
   const { base, startMs, minutes } = LAYOUTS[tier];
   if (count < base) {
     // An hour that was added up from timed minutes doesn't tell how many readings it has.
-    const readings = count < TIMED_MINUTE_MIN ? count : 1;
-    return { readings, firstMs: 0, endMs: minutes * MINUTE_MS, last: sum / count };
+    timing.readings = count < TIMED_MINUTE_MIN ? count : 1;
+    timing.firstMs = 0;
+    timing.endMs = minutes * MINUTE_MS;
+    timing.last = sum / count;
+    return timing;
   }
 
   const levels = countLevels(bucket);
   const withStart = Math.floor((count - base) / levels);
   const withEnd = Math.floor(withStart / STARTS);
   const furtherReadings = Math.floor(withEnd / minutes);
-
   const level = count - base - withStart * levels;
-  return {
-    readings: furtherReadings + 1,
-    firstMs: (withStart - withEnd * STARTS) * startMs,
-    endMs: (minutes - (withEnd - furtherReadings * minutes)) * MINUTE_MS,
-    last: level === 0 ? min : min + Math.round((level * (max - min)) / (levels - 1)),
-  };
+
+  timing.readings = furtherReadings + 1;
+  timing.firstMs = (withStart - withEnd * STARTS) * startMs;
+  timing.endMs = (minutes - (withEnd - furtherReadings * minutes)) * MINUTE_MS;
+  timing.last = level === 0 ? min : min + Math.round((level * (max - min)) / (levels - 1));
+  return timing;
+}
+
+export function emptyTiming() {
+  return { readings: 0, firstMs: 0, endMs: 0, last: Number.NaN };
 }
 
 function countLevels({ min, max }: Pick<Bucket, "min" | "max">): number {

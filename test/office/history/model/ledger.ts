@@ -1,11 +1,18 @@
 // Remembers every reading of a generated history, and recognises readings in charts.
 //
-// Each reading has its own value, and an hour has only a few readings. The mean, minimum and maximum
-// of an hourly point therefore reveal which readings it contains.
+// Each reading has its own value, and an hour has only a few readings. Each minute or hour that a
+// chart is drawn from therefore reveals which readings it contains.
 
+import { isDeepStrictEqual } from "node:util";
 import { groupBy } from "#base/group-by";
 import { DAY_MS, HOUR_MS, type Millis } from "#base/time/time";
-import type { ChartPoint, HistoryQuery } from "#office/history/charts";
+import type { ChartSteps } from "#office/history/chart-steps";
+import { type HistoryQuery, listPoints } from "#office/history/charts";
+import type { BucketRun, SensorLine } from "#office/history/sensor-runs";
+import { type Bucket, bucketOf, toSteps } from "#office/history/storage/bucket";
+import { rollUp } from "#office/history/storage/roll-up";
+import type { Tier } from "#office/history/storage/tiers";
+import { readTiming } from "#office/history/storage/timing";
 
 /** Recognising the readings of an hour takes two to the power of this many attempts. */
 const READINGS_PER_HOUR_MAX = 6;
@@ -69,23 +76,35 @@ export class Ledger {
     return charts;
   }
 
-  /** Returns the readings that a sensor's hourly points contain. */
-  recognise(sensor: string, points: readonly ChartPoint[]): Reading[] {
-    return points.flatMap((point) => findSubset(this.inHour(sensor, point.atMs), point));
+  /** Returns the readings that a sensor's hourly chart was drawn from, and that its points show. */
+  recognise(sensor: string, steps: ChartSteps, points = listPoints(steps)): Reading[] {
+    const byHour = new Map(points.map((point) => [point.atMs, point]));
+    const isShown = ({ atMs, value }: Reading) => {
+      const point = byHour.get(startOfHour(atMs));
+      return point !== undefined && point.min <= value && value <= point.max;
+    };
+
+    return listRuns(steps)
+      .flatMap(({ tier, buckets }) =>
+        buckets.unpacked().flatMap((one) => findSubset(this.inHour(sensor, one.atMs), one, tier)),
+      )
+      .filter(isShown);
   }
 }
 
-function findSubset(hour: readonly Reading[], { mean, min, max }: ChartPoint): Reading[] {
+function listRuns(steps: ChartSteps): readonly BucketRun[] {
+  const { lines, fallback } = steps as unknown as { lines: SensorLine[]; fallback?: ChartSteps };
+  return [...lines.flatMap(({ runs }) => runs), ...(fallback ? listRuns(fallback) : [])];
+}
+
+function findSubset(hour: readonly Reading[], bucket: Bucket, tier: Tier): Reading[] {
+  const { readings } = readTiming(bucket, tier);
   for (let bits = 2 ** hour.length - 1; bits > 0; bits--) {
     const subset = hour.filter((_, index) => bits & (1 << index));
-    const values = subset.map(({ value }) => value);
-    const sum = values.reduce((total, value) => total + value);
-    const errors = [
-      sum / values.length - mean,
-      Math.min(...values) - min,
-      Math.max(...values) - max,
-    ];
-    if (errors.every((error) => Math.abs(error) < 1e-6)) return subset;
+    if (subset.length !== readings) continue;
+
+    const raw = subset.map(({ atMs, value }) => bucketOf(atMs, toSteps("temperature", value)));
+    if (isDeepStrictEqual(tier === "raw" ? raw : rollUp(raw, tier), [bucket])) return subset;
   }
   return [];
 }

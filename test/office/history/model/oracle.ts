@@ -8,8 +8,8 @@ import { isDeepStrictEqual } from "node:util";
 import { getOrCreate } from "#base/maps";
 import { DAY_MS, SECOND_MS } from "#base/time/time";
 import { instant } from "#feature/fields";
+import type { Charts } from "#office/history/charts";
 import { historyFeature } from "#office/history/feature";
-import { drawChart } from "#office/history/rows";
 import type { ExclusionDocument, ImportDocument } from "#office/history/schemas";
 import { TIERS, type Tier } from "#office/history/storage/tiers";
 import { reportFeature } from "#office/report/feature";
@@ -32,10 +32,10 @@ export async function observe(office: PlayedOffice): Promise<void> {
   const look = async ({ pi, shown }: Member) => {
     const { days, imports } = pi.use(historyFeature);
     for (const query of ledger.listCharts()) {
-      const imported = (await imports.charts.steps(query)).rows(query.fromMs);
+      const imported = ledger.recognise(query.device, await imports.charts.steps(query));
       for (const tier of TIERS) {
-        const points = await drawChart(days.charts, { ...query, tiers: [tier] });
-        const readings = new Set(ledger.recognise(query.device, [...points, ...imported]));
+        const steps = await days.charts.steps({ ...query, tiers: [tier] });
+        const readings = new Set([...ledger.recognise(query.device, steps), ...imported]);
         for (const reading of readings) {
           const first = { sinceMs: world.scheduler.nowMs, tiers: new Set<Tier>(), countInHour: 0 };
           const sighting = getOrCreate(shown, reading, () => first);
@@ -157,8 +157,11 @@ async function readCharts(office: PlayedOffice, { pi }: Member, tiers: readonly 
   const incomplete = new Set<Reading>();
 
   for (const query of ledger.listCharts()) {
-    const chart = await office.wait(pi.use(historyFeature).chart({ ...query, tiers }));
-    for (const reading of ledger.recognise(query.device, chart.points)) {
+    const history = pi.use(historyFeature);
+    const chart = await office.wait(history.chart({ ...query, tiers }));
+    const { charts } = history as unknown as { charts: Charts };
+    const steps = await office.wait(charts.steps({ ...query, tiers }));
+    for (const reading of ledger.recognise(query.device, steps, chart.points)) {
       shown.add(reading);
       if (!chart.complete) incomplete.add(reading);
     }
