@@ -229,8 +229,14 @@ test("people with several devices can remove themselves in one step", {
   await page.getByRole("link", { name: "My phone", exact: true }).click();
   await page.getByText("You have registered another phone or laptop.").waitFor();
   await screenshot(page, "remove-me");
-  await button(page, "Remove me completely").click();
+  const removals: string[] = [];
+  page.on("request", (request) => request.method() === "DELETE" && removals.push(request.url()));
+  await button(page, "Remove me completely").evaluate((element) => {
+    element.click();
+    element.click();
+  });
   await tableRow(page, "Ana").waitFor({ state: "detached" });
+  assert.equal(removals.length, 1, "a double tap sends one request");
   assert.deepEqual(listNames(), ["Eva", "Rui"]);
 
   browseAs(macOf(3));

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import type { Locator, Page } from "playwright-core";
 import type { PlanDocument, ReadingDocument, RoomDocument } from "#office/rooms/schemas";
+import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { OLIVIA } from "../support/administrator.ts";
 import { RealOffice } from "../support/real-office.ts";
 import { until, WAIT_MS_MAX } from "../support/until.ts";
@@ -42,6 +43,9 @@ test("the page saves what it shows as done", { skip }, async (context) => {
   await context.test("on the floor plan", () => editPlan(lab));
   await context.test("for a target", () => changeTargets(lab));
   await context.test("for a calibration", () => calibrateTwice(lab));
+  await context.test("on the History page and in the report", () => followEdits(lab));
+  await context.test("for a double tap", () => saveSettingsTwice(lab));
+  await context.test("for a target that another action follows", () => overtakeTargets(lab));
 });
 
 async function editPlan({ pi, profile }: Lab): Promise<void> {
@@ -115,6 +119,10 @@ async function changeTargets({ pi, profile, session }: Lab): Promise<void> {
   };
   const marginPx = (await rightEdgeOf(card(page, "Studio"))) - (await rightEdgeOf(undo));
   assert.ok(marginPx >= 12, `the button is ${marginPx} pixels from the card's edge`);
+  const isNameWhole = await page.evaluate(
+    `((who) => who.scrollWidth <= who.clientWidth)(document.querySelector(".target .who"))`,
+  );
+  assert.ok(isNameWhole, "the name beside the button is cut off");
   await raiseAnd(page, `location.href = "about:blank"`);
   await waitForTarget(24);
 
@@ -166,4 +174,62 @@ async function calibrateTwice({ pi, profile, session }: Lab): Promise<void> {
   await page.locator("main").getByText("20.0").first().waitFor();
   const [reading] = await pi.send<ReadingDocument[]>("GET", path);
   assert.deepEqual([reading?.value, reading?.uncorrected], [20, 24]);
+}
+
+async function followEdits({ pi, profile }: Lab): Promise<void> {
+  const page = await profile.newPage();
+  await page.goto(`${pi.api}/#/compare`);
+  await page.locator(".compare").getByRole("link", { name: "Studio" }).waitFor();
+  await pi.send("PATCH", "/v1/rooms/studio", { name: "Atelier" });
+  await page.locator(".compare").getByRole("link", { name: "Atelier" }).waitFor();
+
+  await page.goto(`${pi.api}/#/report/this-week/`);
+  await page.getByRole("button", { name: "Print" }).waitFor();
+  const alerts = page.locator(".critical-alerts");
+  await pi.send("POST", "/v1/readings", { sensor: "Desk", leak: true });
+  await waitForText(alerts, /water leak.*hasn't been resolved/);
+  await page.close();
+}
+
+async function saveSettingsTwice({ pi, profile, session }: Lab): Promise<void> {
+  const page = await profile.newPage();
+  await openSignedIn(page, `${pi.api}/#/settings/office`, session);
+  const writes: string[] = [];
+  page.on("request", (request) => request.method() === "PATCH" && writes.push(request.url()));
+  await page.locator("#settings").getByRole("textbox").first().fill("en-IE");
+  await page.getByRole("button", { name: "Save", exact: true }).waitFor();
+  await page.evaluate(`for (const _ of [1, 2]) document.querySelector("[form=settings]").click()`);
+  await page.getByRole("button", { name: "Undo" }).waitFor();
+  assert.equal(writes.length, 1);
+  await page.close();
+}
+
+async function overtakeTargets({ pi, profile, session }: Lab): Promise<void> {
+  const page = await profile.newPage();
+  const fetchThermostat = () => pi.send<ThermostatDocument>("GET", "/v1/thermostats/studio");
+  const setTarget = async (value: number) => {
+    await pi.send("PUT", "/v1/targets/studio/temperature", { value });
+    await waitForText(page.locator(".stepper"), new RegExp(`${value}\\.0`));
+    await page.getByRole("button", { name: "Resume schedule" }).waitFor();
+  };
+  const writes: string[] = [];
+  page.on("response", (reply) => {
+    const method = reply.request().method();
+    if (method === "PUT" || method === "PATCH") writes.push(method);
+  });
+  await page.clock.install();
+  await openSignedIn(page, `${pi.api}/#/room/studio`, session);
+
+  await setTarget(26);
+  await raiseAnd(page, `document.querySelector(".thermostat-actions button").click()`);
+  await until("both changes are saved", () => writes.length === 2);
+  assert.deepEqual(writes, ["PUT", "PATCH"]);
+  assert.notEqual((await fetchThermostat()).state, "today");
+
+  // A visitor may not choose this temperature, so it has to be sent before the session ends.
+  await setTarget(30);
+  await page.clock.pauseAt((await page.evaluate<number>("Date.now()")) + 5_000);
+  await raiseAnd(page, `document.querySelector(".account > button").click()`);
+  await page.getByRole("button", { name: "Sign out" }).waitFor();
+  await until("the target is saved", async () => (await fetchThermostat()).target === 30.5);
 }

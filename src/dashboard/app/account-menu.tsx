@@ -11,6 +11,7 @@ import { Icon } from "../parts/icon.tsx";
 import { Menu, MenuItem } from "../parts/menu.tsx";
 import { languageName } from "../texts/language-name.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
+import { sendWaitingTargets } from "../thermostats/target-changes.ts";
 
 export function AccountMenu() {
   const { settings, change } = useLocale();
@@ -26,8 +27,9 @@ export function AccountMenu() {
   );
 
   const label = name === undefined ? t("account.title") : t("account.of", { name });
+  // A target that is still waiting has to be sent before the user can sign out.
   return (
-    <Menu class="account" label={label} button={button}>
+    <Menu class="account" label={label} button={button} onOpen={sendWaitingTargets}>
       <MenuItem onClick={name === undefined ? askToSignIn : signOut}>
         {name === undefined ? t("signIn") : t("signOut")}
       </MenuItem>

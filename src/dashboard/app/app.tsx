@@ -11,7 +11,7 @@ import { type PageRoute, useRoute } from "../browser/route.ts";
 import { useShared } from "../browser/shared.ts";
 import { followCertificate } from "../connection/certificate-change.ts";
 import { signOutCount } from "../connection/credential.ts";
-import { followEdit } from "../connection/follow-edits.ts";
+import { followEdit, startFollowing } from "../connection/follow-edits.ts";
 import { LiveClient, type LiveConnection, type LiveListener } from "../connection/live.ts";
 import { HomeWatch } from "../connection/new-home.ts";
 import {
@@ -290,8 +290,9 @@ function useOffice() {
           isWithheld = false;
           void refreshUser();
           reloadAfterReconnect();
+          startFollowing(message.edits);
         } else if (message.edits !== undefined) {
-          followEdit();
+          followEdit(message.edits);
         }
 
         const newEvents = nodeEvents(latest, next);

@@ -1,7 +1,8 @@
 // Keeps an open page up to date with other people's edits. The live socket only says that something
 // was edited, so the page reloads all of its reads, and the user's rights.
 
-import { readCache, reloadCurrentData } from "./read-cache.ts";
+import type { EditsDocument } from "#office/status/schemas";
+import { readCache, reloadCurrentData, reloadHistory } from "./read-cache.ts";
 import { refreshUser } from "./user.ts";
 
 /** A script can make many edits in a row, and each of them would reload every open page. */
@@ -10,15 +11,31 @@ const PAUSE_MS = 2_000;
 const EXTRA_PAUSES_MAX = 5;
 
 let state: "idle" | "pausing" | "outdated" = "idle";
+/** The `history_revision` that the Pi last sent, and the one that the charts and reports show. */
+let latestHistory: number | undefined;
+let shownHistory: number | undefined;
+
+/** Notes the revisions with which a new connection begins, because each Pi has its own numbers. */
+export function startFollowing(edits: EditsDocument | undefined): void {
+  latestHistory = edits?.history_revision;
+  shownHistory = latestHistory;
+}
 
 /** Reloads at once, or at the end of the pause that follows each reload. */
-export function followEdit(): void {
+export function followEdit(edits: EditsDocument): void {
+  latestHistory = edits.history_revision;
+  reloadUnlessPausing();
+}
+
+function reloadUnlessPausing(): void {
   if (state !== "idle") {
     state = "outdated";
     return;
   }
 
   reloadCurrentData();
+  if (shownHistory !== latestHistory) reloadHistory();
+  shownHistory = latestHistory;
   void refreshUser();
   state = "pausing";
   setTimeout(endPause, PAUSE_MS, EXTRA_PAUSES_MAX);
@@ -32,5 +49,5 @@ function endPause(pausesLeft: number): void {
 
   const isOutdated = state === "outdated";
   state = "idle";
-  if (isOutdated) followEdit();
+  if (isOutdated) reloadUnlessPausing();
 }

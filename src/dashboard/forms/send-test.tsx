@@ -5,7 +5,7 @@ import { diagnosisIn } from "#base/problems/diagnoses";
 import { withCodes } from "#base/problems/diagnosis";
 import type { TestResultDocument } from "#integrations/schemas";
 import { errorText, send } from "../connection/requests.ts";
-import { SecondaryButton } from "../parts/controls.tsx";
+import { SecondaryButton, submitting } from "../parts/controls.tsx";
 import { useLocale } from "../texts/locale.ts";
 import { useForm } from "./form-context.ts";
 
@@ -33,7 +33,7 @@ export function SendTest({ name }: { readonly name: string }) {
 
   return (
     <p class="actions">
-      <SecondaryButton onClick={() => void sendTest()}>{texts.t("test.send")}</SecondaryButton>
+      <SecondaryButton onClick={submitting(sendTest)}>{texts.t("test.send")}</SecondaryButton>
       <span aria-live="polite">{result}</span>
     </p>
   );

@@ -83,11 +83,27 @@ function Segments<T extends string>({ options, selected, onSelect }: RadioButton
   );
 }
 
-/** Returns an `onSubmit` handler that runs an action instead of loading a new page. */
+/** The forms and buttons whose action hasn't finished yet. */
+const busyControls = new WeakSet<EventTarget>();
+
+/**
+ * Returns a handler for a form's `onSubmit` or a button's `onClick`, which runs an action instead
+ * of loading a new page. A double tap only runs the action once.
+ */
 export function submitting(action: () => unknown): (event: Event) => void {
-  return (event) => {
+  return async (event) => {
     event.preventDefault();
-    void action();
+    const control = event.currentTarget;
+    // After a quick response, the second tap can hit a button that now has another action.
+    const isSecondTap = event instanceof MouseEvent && event.detail > 1;
+    if (control === null || isSecondTap || busyControls.has(control)) return;
+
+    busyControls.add(control);
+    try {
+      await action();
+    } finally {
+      busyControls.delete(control);
+    }
   };
 }
 

@@ -13,6 +13,7 @@ interface MenuProps {
   /** The content of the button. By default, it shows three dots. */
   readonly button?: ComponentChildren;
   readonly class?: string;
+  onOpen?(): void;
   /** Links, `MenuItem`s or other controls. They are only rendered while the menu is open. */
   readonly children: ComponentChildren;
 }
@@ -21,7 +22,7 @@ interface MenuProps {
  * A button that opens a menu. The menu closes when the user selects a link or a `MenuItem`, presses
  * Escape, or clicks elsewhere.
  */
-export function Menu({ label, button, class: extraClass = "", children }: MenuProps) {
+export function Menu({ label, button, class: extraClass = "", onOpen, children }: MenuProps) {
   const [isOpen, setOpen] = useState(false);
   const opener = useRef<HTMLButtonElement>(null);
   const panel = useRef<HTMLDivElement>(null);
@@ -48,6 +49,7 @@ export function Menu({ label, button, class: extraClass = "", children }: MenuPr
       ["focusin", closeIfOutside],
     ] as const;
 
+    onOpen?.();
     place();
     for (const [type, listener] of listeners) window.addEventListener(type, listener, true);
     window.addEventListener("keydown", onKey);

@@ -160,13 +160,13 @@ function NewDevice({ device, office, isWanted, report }: Props & DeviceProps) {
             : t("addressChanged", { name: former.person })}{" "}
           <button
             type="button"
-            onClick={() =>
-              void report(
+            onClick={submitting(() =>
+              report(
                 registerAgain(device, former),
                 t("registered", { name: former.person }),
                 t("wrongCode", { name: former.person }),
-              )
-            }
+              ),
+            )}
           >
             {t("stillMe", { name: former.person })}
           </button>
@@ -207,7 +207,7 @@ function NewDevice({ device, office, isWanted, report }: Props & DeviceProps) {
         </p>
         <button type="submit">{t("register")}</button>
         {existingName !== undefined && existingName !== requestedName && (
-          <SecondaryButton onClick={() => void askAdministrator()}>
+          <SecondaryButton onClick={submitting(askAdministrator)}>
             {t("askAdministrator")}
           </SecondaryButton>
         )}
@@ -231,9 +231,9 @@ function RegisteredDevice({ device, person, report }: DeviceProps & { readonly p
     <>
       {otherHosts && <p class="note">{t("hasOtherHosts", { count: otherHosts })}</p>}
       <p class="actions">
-        <SecondaryButton onClick={() => void remove()}>{t("removePhone")}</SecondaryButton>
+        <SecondaryButton onClick={submitting(remove)}>{t("removePhone")}</SecondaryButton>
         {otherHosts && (
-          <SecondaryButton onClick={() => void removeOwner()}>{t("removeMe")}</SecondaryButton>
+          <SecondaryButton onClick={submitting(removeOwner)}>{t("removeMe")}</SecondaryButton>
         )}
       </p>
       <details onToggle={ensureCode}>

@@ -7,7 +7,7 @@ import { useShared } from "../browser/shared.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { errorText } from "../connection/requests.ts";
 import { may, useHidesPeople, useUser } from "../connection/user.ts";
-import { SmallButton } from "../parts/controls.tsx";
+import { SmallButton, submitting } from "../parts/controls.tsx";
 import { EmptyState, Loading, PageTitle } from "../parts/layout.tsx";
 import type { Column } from "../table/columns.ts";
 import { DataTable } from "../table/data-table.tsx";
@@ -115,7 +115,7 @@ function PeopleTable({ office, owner }: TableProps) {
     <>
       <p class="people-outcome" role="status">
         {outcome && `${outcome.text} `}
-        {outcome?.undo && <SmallButton onClick={() => void undo()}>{tCommon("undo")}</SmallButton>}
+        {outcome?.undo && <SmallButton onClick={submitting(undo)}>{tCommon("undo")}</SmallButton>}
       </p>
       <DataTable
         label={tCommon("tabs.people")}

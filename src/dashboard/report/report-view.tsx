@@ -6,7 +6,7 @@
 import type { HistorySpaceDocument } from "#office/history/schemas";
 import { limitSentences } from "#office/report/shared/limits";
 import "./report.css";
-import { useEffect, useMemo, useState } from "preact/hooks";
+import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { Formats } from "#base/language/formats";
 import type { CalendarPeriod } from "#base/time/period";
 import { localDate } from "#base/time/week";
@@ -26,6 +26,8 @@ import { usePresentRooms } from "../history/past-room.tsx";
 import { StepButton } from "../history/period.tsx";
 import { type Option, Segmented, Select } from "../parts/controls.tsx";
 import { EmptyState, Loading, PageTitle } from "../parts/layout.tsx";
+import { useProblems } from "../problems/reader-problems.ts";
+import { isCritical } from "../problems/room-look.ts";
 import { roomText } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { Figures, type FiguresProps } from "./figures.tsx";
@@ -59,6 +61,7 @@ export function ReportView({ office, period, floor }: Props) {
   const read = useRead<ReportDocument>(`/v1/report?${query}`, {
     everyMs: ({ progress }) => (progress === null ? undefined : POLL_MS),
   });
+  useCriticalChanges(read.reload);
   const report = read.data;
   // `office.data` is the fraction of the period that has readings.
   const isDefaultPeriodEmpty =
@@ -176,6 +179,16 @@ export function ReportView({ office, period, floor }: Props) {
       {body}
     </article>
   );
+}
+
+/** Reloads the report when a critical alert begins or ends, because the report lists them. */
+function useCriticalChanges(reload: () => unknown): void {
+  const count = useProblems().all.filter(isCritical).length;
+  const shownCount = useRef(count);
+  useEffect(() => {
+    if (count !== shownCount.current) reload();
+    shownCount.current = count;
+  }, [count]);
 }
 
 function Contents({ report, presentRooms }: FiguresProps) {

@@ -22,12 +22,31 @@ export const targetChanges = new Shared<ReadonlyMap<string, TargetChange>>(new M
 /** The rooms that have a target control on the page. Only such a control can show a failure. */
 export const roomsWithControl = new Shared<readonly string[]>([]);
 
+/** The latest request of each room, which may have ended. */
+const lastRequests = new Map<string, Promise<unknown>>();
+
 // This is the last event that a page reliably gets before its tab is closed or its phone is locked.
-document.addEventListener("visibilitychange", () => {
+document.addEventListener("visibilitychange", sendWaitingTargets);
+
+/** Saves the targets that are waiting for further presses now. */
+export function sendWaitingTargets(): void {
   for (const [room, change] of targetChanges.value) {
     if (change.state === "waiting") void saveTarget(room, change.value);
   }
-});
+}
+
+/**
+ * Waits until a room's chosen target is saved. Call this before another change to its thermostat,
+ * which that target would otherwise overwrite.
+ */
+export async function finishTarget(room: string): Promise<void> {
+  sendWaitingTargets();
+  await lastRequests.get(room);
+
+  // The live data may skip this target, so the control must not wait for it.
+  const change = targetChanges.value.get(room);
+  if (change?.state === "saved") forgetChange(room, change);
+}
 
 /** Saves a target shortly, so that several presses of a button become one change. */
 export function chooseTarget(room: string, value: number): void {
@@ -43,7 +62,9 @@ export async function saveTarget(room: string, value: number | null): Promise<vo
   replaceChange(room, sending);
 
   const path = `/v1/targets/${room}/temperature`;
-  const result = await (value === null ? send("DELETE", path) : send("PUT", path, { value }));
+  const request = value === null ? send("DELETE", path) : send("PUT", path, { value });
+  lastRequests.set(room, request);
+  const result = await request;
   // The user may have chosen another target in the meantime.
   if (targetChanges.value.get(room) !== sending) return;
   if (!result.ok) return replaceChange(room, { state: "failed", failure: result });

@@ -116,7 +116,11 @@ export function Target({ room, target, temperature, scheduled, comfort, undo, ac
     <>
       {!isUnnamedAdministrator(target.who) && (
         <>
-          <span class="who">{t("setBy", { who: whoSet(target, t) })}</span>
+          {/* A card only has space for the name. */}
+          <span class="visually-hidden">{t("setBy", { who: whoSet(target, t) })}</span>
+          <span class="who" title={t("setBy", { who: whoSet(target, t) })} aria-hidden="true">
+            {whoSet(target, t)}
+          </span>
           {" · "}
         </>
       )}

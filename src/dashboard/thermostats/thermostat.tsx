@@ -12,16 +12,18 @@ import type { ThermostatDocument, ThermostatUpdate } from "#office/thermostats/s
 import { explainThermostat } from "#office/thermostats/shared/explanation";
 import { besidesOverride } from "#office/thermostats/shared/next-change";
 import { nodeNowMs } from "../browser/node-clock.ts";
+import { useShared } from "../browser/shared.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { errorText, send } from "../connection/requests.ts";
 import { may, useUser } from "../connection/user.ts";
 import { nextChangeText, reasonOf } from "../control/actuators.tsx";
 import { HowToGetPermission, SignInNote } from "../forms/allowed.tsx";
-import { CardError, Segmented } from "../parts/controls.tsx";
+import { CardError, Segmented, submitting } from "../parts/controls.tsx";
 import { Menu, MenuItem } from "../parts/menu.tsx";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { ThermostatBadge } from "./badge.tsx";
 import { lastTarget, Target, TargetActions } from "./target.tsx";
+import { finishTarget, targetChanges } from "./target-changes.ts";
 
 interface Props {
   readonly office: LiveOffice;
@@ -50,6 +52,9 @@ export function Thermostat({ office, room, thermostat }: Props) {
   // This is the target that someone last set or cleared, and never the comfort temperature.
   const latestTarget = lastTarget(room);
   const todaysTarget = typeof latestTarget?.value === "number" ? latestTarget.value : null;
+  // The control shows a new target before the live data does.
+  const change = useShared(targetChanges).get(key);
+  const chosenTarget = change?.state === "failed" ? undefined : change?.value;
   const isTargetUnused = mode === "off" && todaysTarget !== null;
   // Someone has chosen a target, or the comfort or eco preset, for the rest of today.
   const isOffSchedule = todaysTarget !== null || state === "today";
@@ -61,13 +66,14 @@ export function Thermostat({ office, room, thermostat }: Props) {
   const shownTarget = isEco ? eco : (standbySetpoint ?? target);
 
   const save = async (update: ThermostatUpdate) => {
+    await finishTarget(key);
     const result = await send("PATCH", `/v1/thermostats/${key}`, update);
     setError(result.ok ? "" : errorText(result, tCommon));
   };
   const press = (update: ThermostatUpdate) => {
     // Move the focus away, because the button disappears once its change takes effect.
     explanation.current?.focus();
-    void save(update);
+    return save(update);
   };
 
   // `modes` begins with "off", and ends with the mode that uses all of the room's equipment.
@@ -80,7 +86,7 @@ export function Thermostat({ office, room, thermostat }: Props) {
       [
         mayConfigure && todaysTarget !== null,
         t("makeComfort"),
-        { comfort: todaysTarget ?? target },
+        { comfort: chosenTarget ?? todaysTarget ?? target },
       ],
       [
         (isEco || standbySetpoint !== null) && !isOffSchedule,
@@ -158,14 +164,14 @@ export function Thermostat({ office, room, thermostat }: Props) {
           <button
             type="button"
             class={mode === "off" ? undefined : "secondary"}
-            onClick={() => press(mainAction.update)}
+            onClick={submitting(() => press(mainAction.update))}
           >
             {mainAction.text}
           </button>
           {menuActions.length > 0 && (
             <Menu label={t("actions")}>
               {menuActions.map(({ text, update }) => (
-                <MenuItem key={text} onClick={() => press(update)}>
+                <MenuItem key={text} onClick={() => void press(update)}>
                   {text}
                 </MenuItem>
               ))}

@@ -3,13 +3,16 @@
 
 import type { FeatureContext } from "#feature/feature";
 import { liveList } from "#feature/live-list";
-import { targetTable } from "../rooms/tables.ts";
+import { exclusionTable, importTable } from "../history/tables.ts";
+import { roomTable, targetTable } from "../rooms/tables.ts";
 import { editsSchema } from "./schemas.ts";
 
 export const editsList = liveList({
   name: "edits",
   schema: editsSchema,
-  read: (_, context) => [{ revision: countEdits(context) }],
+  read: (_, context) => [
+    { revision: countEdits(context), history_revision: countHistoryEdits(context) },
+  ],
   isChangedBy: ({ key }, { mesh }) => mesh.tables.lwwMapOf(key) !== undefined,
 });
 
@@ -21,4 +24,10 @@ function countEdits({ mesh, replica }: FeatureContext): number {
   return mesh.tables.lwwMaps
     .filter(({ name }) => name !== targetTable.name)
     .reduce((sum, table) => sum + table.revisionIn(replica), 0);
+}
+
+/** Charts and reports cost a Pi a lot of work, so only these edits make dashboards reload them. */
+function countHistoryEdits({ replica }: FeatureContext): number {
+  const tables = [roomTable, importTable, exclusionTable];
+  return tables.reduce((sum, table) => sum + table.revisionIn(replica), 0);
 }
