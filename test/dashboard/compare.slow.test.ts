@@ -16,7 +16,8 @@ function room(name: string, degC: number, high = 25) {
     const mean = degC + Math.sin((index * Math.PI) / 12);
     return [hour(index), mean, mean, mean];
   });
-  return { room: name.toLowerCase(), name, comfort: { low: 19, high }, points };
+  const summary = { min: degC - 1, mean: degC, max: degC + 1, duration_s: 168 * 3_600 };
+  return { room: name.toLowerCase(), name, comfort: { low: 19, high }, summary, points };
 }
 
 test("the history only uses strong colours for values outside the room's own comfort range", {
@@ -76,9 +77,12 @@ test("the History page's figures and its CSV file cover the chosen floor and the
     const name = query.has("temperature_unit") ? "CSV" : pathname;
     asked.add(`${name} ${query.get("floor")} ${query.get("from")} ${query.get("to")}`);
     if (pathname.endsWith("out-of-range")) return route.continue();
-    return route.fulfill({ json: { ...axis, complete: true, rooms: [room("Shed", 21)] } });
+    // A Pi with version 0.9.0 sends no summary.
+    const rooms = [{ ...room("Shed", 21), summary: undefined }];
+    return route.fulfill({ json: { ...axis, complete: true, rooms } });
   });
   await openView(page, "History");
+  await waitForText(page.locator(".compare tbody tr"), /^Shed.*20\.0.*21\.0.*22\.0/);
   await page.getByRole("combobox", { name: "Floor" }).selectOption("Annex, Floor 1");
   // Summer time ended on this Sunday, so its week has 169 hours.
   await page.locator("input[type=date]").fill("2026-10-25");

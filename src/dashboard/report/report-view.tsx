@@ -6,7 +6,7 @@
 import type { HistorySpaceDocument } from "#office/history/schemas";
 import { limitSentences } from "#office/report/shared/limits";
 import "./report.css";
-import { useEffect, useMemo, useRef, useState } from "preact/hooks";
+import { useEffect, useMemo, useState } from "preact/hooks";
 import type { Formats } from "#base/language/formats";
 import type { CalendarPeriod } from "#base/time/period";
 import { localDate } from "#base/time/week";
@@ -37,6 +37,8 @@ const LENGTHS = ["week", "month"] as const;
 
 /** How often to poll while the Pi is still preparing the report. */
 const POLL_MS = 500;
+/** An alert reaches the report some seconds after the live data, so we poll until they agree. */
+const ALERTS_POLL_MS = 5_000;
 /** The number of recent periods to offer. As many are offered from the start of the history. */
 const PERIODS = { week: 57, month: 13 };
 
@@ -58,10 +60,13 @@ export function ReportView({ office, period, floor }: Props) {
 
   const [defaultPeriod, setDefaultPeriod] = useState("last-week");
   const query = new URLSearchParams({ period: period || defaultPeriod, ...(floor && { floor }) });
+  const critical = useProblems().all.filter(isCritical);
   const read = useRead<ReportDocument>(`/v1/report?${query}`, {
-    everyMs: ({ progress }) => (progress === null ? undefined : POLL_MS),
+    everyMs: (latest) => {
+      if (latest.progress !== null) return POLL_MS;
+      return isBehind(latest, floor, critical) ? ALERTS_POLL_MS : undefined;
+    },
   });
-  useCriticalChanges(read.reload);
   const report = read.data;
   // `office.data` is the fraction of the period that has readings.
   const isDefaultPeriodEmpty =
@@ -181,14 +186,10 @@ export function ReportView({ office, period, floor }: Props) {
   );
 }
 
-/** Reloads the report when a critical alert begins or ends, because the report lists them. */
-function useCriticalChanges(reload: () => unknown): void {
-  const count = useProblems().all.filter(isCritical).length;
-  const shownCount = useRef(count);
-  useEffect(() => {
-    if (count !== shownCount.current) reload();
-    shownCount.current = count;
-  }, [count]);
+/** Whether a critical alert has begun or ended that a report doesn't show yet. */
+function isBehind(report: ReportDocument, floor: string, live: readonly unknown[]): boolean {
+  if (report.alerts?.some(({ resolved_at }) => resolved_at === null)) return live.length === 0;
+  return live.length > 0 && floor === "" && Date.parse(report.to) > nodeNowMs();
 }
 
 function Contents({ report, presentRooms }: FiguresProps) {
