@@ -5,7 +5,7 @@ import { Temporal } from "temporal-polyfill";
 import { MINUTE_MS, type Millis } from "./time.ts";
 import { localTime, timeOnDay } from "./week.ts";
 
-export type CalendarUnit = "day" | "week" | "month" | "year";
+type CalendarUnit = "day" | "week" | "month" | "year";
 
 /** A day, an ISO 8601 week, a month or a year. It begins and ends at local midnight. */
 export interface CalendarPeriod {

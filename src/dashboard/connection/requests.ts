@@ -22,7 +22,7 @@ import { needsNewCertificate } from "./office.ts";
 import { apiUrl, askedOrigin, mayReceiveSecrets, officeAt, piFetch } from "./serving-pi.ts";
 
 /** Used instead of an HTTP status when there was no response. */
-export const NO_ANSWER = 0;
+const NO_ANSWER = 0;
 export const UNAUTHORIZED = 401;
 export const NOT_ALLOWED = 403;
 export const CONFLICT = 409;

@@ -151,7 +151,7 @@ export function originsToTry(office: LiveOffice | undefined): readonly string[] 
 }
 
 /** Returns the Pi's origin that this browser is most likely to reach, if it has a usable one. */
-export function originOf({ api }: NodeDocument): string | undefined {
+function originOf({ api }: NodeDocument): string | undefined {
   return originsFor(api, location)[0];
 }
 

@@ -276,7 +276,7 @@ export const peopleOperations: readonly Operation<People>[] = [
   }),
   operation({
     at: "DELETE /v1/me/request",
-    summary: "Withdraw your request to be registered under an existing name",
+    summary: "Cancel your request to be registered under an existing name",
     needs: "use",
     answers: { 204: "The personal device no longer has a request.", ...OWN_HOST_ANSWERS },
     run: async ({ caller }, people) => {
