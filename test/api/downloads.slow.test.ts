@@ -23,7 +23,7 @@ async function serveExport(context: TestContext, partCount: number) {
     return { atMs, mean, min, max, coveredMs: 60_000 };
   });
   context.mock.method(history, "fetchOpenHours", async () => {});
-  context.mock.method(history, "chart", async (query: object) => ({
+  context.mock.method(history, "summarisedChart", async (query: object) => ({
     ...query,
     complete: true,
     points: [],

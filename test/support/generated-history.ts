@@ -112,7 +112,8 @@ async function runAlone<T>(node: NodeProcess, write: (context: FeatureContext) =
   const started = await startNode(config, {
     clock: { wallMs: () => Date.now(), monotonicMs: () => performance.now() },
     log: silentLog,
-    version: "0.0.0",
+    // Version 0.9.0 refuses a folder that a much older version has run with.
+    version: "0.9.0",
     signal: new AbortController().signal,
     writeFirstRows: (context) => {
       result = write(context);

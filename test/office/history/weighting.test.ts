@@ -154,3 +154,18 @@ test("the largest values can be stored, and still count their readings", () => {
     ),
   );
 });
+
+test("a step is inexact if one of two thermometers misses a single minute of it", () => {
+  const facts = { holdMs: SPAN_MS, failures: [], excluded: [], absences: [], shiftMs: 0 };
+  const lines = [0, MINUTE_MS].map((firstMs, index) => ({
+    node: idOf(1),
+    sensor: `sensor-${index}`,
+    isMisplaced: false,
+    runs: [
+      { ...facts, tier: "raw" as const, buckets: PackedBuckets.of([bucketOf(firstMs, 2_000)]) },
+    ],
+  }));
+  const axis = { kind: "temperature", fromMs: 0, toMs: SPAN_MS, stepMs: HOUR_MS } as const;
+
+  assert.deepEqual([...new ChartSteps(axis, lines).findInexactSteps()], [0]);
+});

@@ -22,6 +22,9 @@ const OPEN = {
   "a chart's point with several sensors":
     "A chart combines the sensors once for each step. Doing so for each minute would make a " +
     "month's chart read thirty days of minutes.",
+  "a chart's peak that ends in the step's first minute":
+    "A stored hour knows its first reading to the minute. It can't tell whether the value before " +
+    "that lasted for some seconds into the hour, so that value only counts in the hour before.",
   "two doors, where only hours are left":
     "Stored hours don't say whether two doors were open together or one after the other.",
 };

@@ -1,7 +1,7 @@
 // Asks for the figures of one period through every interface, and compares them with the reference.
 
 import { PERIODS } from "#base/time/period-lengths";
-import { DAY_MS, HOUR_MS, SECOND_MS } from "#base/time/time";
+import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
 import type { HistoryDocument, OfficeHistoryDocument } from "#office/history/schemas";
 import type { OutOfRangeDocument, ReportDocument } from "#office/report/schemas";
 import type { Interfaces } from "./interfaces.ts";
@@ -85,16 +85,18 @@ export class PeriodChecks {
       const expected = reference.figures([room], "temperature", span);
       const sensors =
         reference.countSensors(room, "temperature") > 1 ? "several sensors" : "a sensor";
-      for (const [figure, shown] of Object.entries({ min, mean, max })) {
-        const right = expected?.[figure as keyof Figures];
+      const later = reference.figures([room], "temperature", [span[0] + MINUTE_MS, span[1]]);
+      const [before] = reference.minutes(room, "temperature", [span[0] - MINUTE_MS, span[0]]);
+      for (const figure of FIGURES) {
+        const shown = { min, mean, max }[figure];
+        const right = expected?.[figure];
+        const isLeftOver =
+          figure !== "mean" && right === before?.[figure] && right !== later?.[figure];
+        const name = isLeftOver
+          ? "a chart's peak that ends in the step's first minute"
+          : `a chart's point with ${sensors}`;
         // A stored hour knows its first reading to the minute, which matters in a single step.
-        tally.compare(
-          `a chart's point with ${sensors}`,
-          `${room} ${time}`,
-          shown,
-          right,
-          ROUNDING + DEGREES,
-        );
+        tally.compare(name, `${room} ${time}`, shown, right, ROUNDING + DEGREES);
       }
     }
   }
