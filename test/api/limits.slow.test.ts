@@ -29,7 +29,11 @@ test("an address that holds all connections has its next one refused with a reas
     for (const socket of sockets) socket.destroy();
   });
 
-  while (sockets.length < CONNECTIONS_MAX) await once(open(), "connect");
+  // A silent connection is closed after a few seconds, so many are opened at once.
+  while (sockets.length < CONNECTIONS_MAX) {
+    const length = Math.min(128, CONNECTIONS_MAX - sockets.length);
+    await Promise.all(Array.from({ length }, () => once(open(), "connect")));
+  }
   let received = "";
   open().on("data", (chunk) => {
     received += chunk;

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import test from "node:test";
 import { isDeepStrictEqual } from "node:util";
 import type { AlertDocument, ResolvedAlertDocument, SilenceDocument } from "#office/alerts/schemas";
+import type { HistoryDocument } from "#office/history/schemas";
 import type { MeshDocument } from "#office/nodes/schemas";
 import { HttpSink } from "../integrations/integrations-sinks.ts";
 import { noMosquitto } from "../integrations/mosquitto.ts";
@@ -12,6 +13,7 @@ import {
   assertHasYears,
   exportYear,
   readOwnYears,
+  readYear,
   waitForCatchUp,
   writeYears,
 } from "../office/history/generated-year.ts";
@@ -198,14 +200,34 @@ test("five Pis still export the same year of history after each step of an upgra
   skip,
 }, async (t) => {
   const { nodes, restartWith } = await startOlderOffice(t, 5, writeYears);
-  const years = await readOwnYears(nodes);
-  await Promise.all(nodes.map(waitForCatchUp));
-  const exported = await exportYear(nodes[0] as NodeProcess);
+  const readFirstPi = async () => {
+    const pi = nodes[0] as NodeProcess;
+    await waitForCatchUp(pi);
+    const years = new Map<string, HistoryDocument["points"]>();
+    for (const { plan } of nodes) years.set(plan.name, (await readYear(pi, plan.name)).points);
+    return { years, exported: await exportYear(pi) };
+  };
+  const before = { ...(await readFirstPi()), years: await readOwnYears(nodes) };
+  await restartWith(0, []);
+  const after = await readFirstPi();
+
+  // Version 0.9.0 doesn't weight means by time, which changes their last digits.
+  for (const [room, points] of before.years) {
+    const updated = after.years.get(room) ?? [];
+    assert.equal(updated.length, points.length);
+    for (const [index, [time, mean, ...peaks]] of points.entries()) {
+      const [newTime, newMean, ...newPeaks] = updated[index] ?? assert.fail(time);
+      assert.equal(newTime, time);
+      assert.ok(Math.abs(newMean - mean) < 0.005, `${room} ${time}: ${newMean}, not ${mean}`);
+      assert.deepEqual(newPeaks, peaks, `${room} ${time}`);
+    }
+  }
 
   for (const index of nodes.keys()) {
-    await restartWith(index, []);
+    if (index > 0) await restartWith(index, []);
 
-    for (const node of nodes) {
+    for (const [position, node] of nodes.entries()) {
+      const { years, exported } = position <= index ? after : before;
       await waitForCatchUp(node);
       await assertHasYears(node, years);
       assert.ok((await exportYear(node)) === exported, `${node.plan.name} has another export`);
