@@ -13,9 +13,6 @@ updates:
       minor-and-patch:
         update-types: [minor, patch]
     ignore:
-      # Version 13 crashes on Node.js 20. See docs/internals/dependencies.md.
-      - dependency-name: better-sqlite3
-        update-types: ["version-update:semver-major"]
       # The types describe the oldest Node.js that we support.
       - dependency-name: "@types/node"
         update-types: ["version-update:semver-major"]

@@ -4,9 +4,9 @@ import { spawnSync } from "node:child_process";
 import { build } from "esbuild";
 import { bundleOptions } from "./bundle/options.mjs";
 
-// Compiling can take minutes, which the help does not need.
+// The help doesn't need a build.
 if (!process.argv.includes("--help")) {
-  const args = ["scripts/setup.mjs", "--optimised-sqlite"];
+  const args = ["scripts/setup.mjs"];
   // With --json, the standard output has only the results.
   const setup = spawnSync(process.execPath, args, { stdio: ["ignore", process.stderr, "inherit"] });
   if (setup.status !== 0) process.exit(1);

@@ -1,7 +1,6 @@
 // The first step of every npm script: installs and builds what is missing or out of date.
-//   --no-build          only installs
-//   --rebuild           builds even if no source has changed
-//   --optimised-sqlite  compiles SQLite again if it was compiled without optimisation
+//   --no-build  only installs
+//   --rebuild   builds even if no source has changed
 //
 // A step writes a stamp once it has finished, so the next run repeats an interrupted step.
 import { spawnSync } from "node:child_process";
@@ -14,11 +13,9 @@ import {
   renameSync,
   rmSync,
   statSync,
-  symlinkSync,
   writeFileSync,
 } from "node:fs";
 import { rm } from "node:fs/promises";
-import { createRequire } from "node:module";
 import { totalmem } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -30,21 +27,10 @@ import { adviceFor, describeFailure, runStep, showProgress } from "./setup/steps
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 process.chdir(root);
 
-const [major, minor] = process.versions.node.split(".").map(Number);
-
+const NODE_MAJOR_MIN = 26;
 const STAMPS = "node_modules/.watercooler";
 /** npm installs here, from a copy of the lock file that has the addresses of the packages. */
 const STAGING = "node_modules/.staging-project";
-/**
- * The bundle is in dist, so Node.js finds this link before the package in node_modules. Code that
- * runs from source finds it through "paths" in tsconfig.json.
- */
-const SQLITE_LINK = "dist/node_modules/better-sqlite3";
-const PREBUILT_SQLITE = "../../node_modules/better-sqlite3-prebuilt";
-/** Checking the indentation of SQLite's one large file takes GCC longer than compiling it. */
-const OPTIMISED = { CFLAGS: "-Wno-misleading-indentation" };
-/** These come after gyp's -O3 on the command line, and the last one counts. */
-const UNOPTIMISED = { CFLAGS: `-O0 ${OPTIMISED.CFLAGS}`, CXXFLAGS: "-O0" };
 /** The native modules for I2C and GPIO. They need Linux and a compiler. */
 const WIRE_MODULES = ["i2c-bus", "epoll"];
 const SOURCES = ["src", "firmware-bridge/src", "scripts/bundle"];
@@ -70,11 +56,10 @@ function writeStamp(step, text) {
 }
 
 function checkSystem() {
-  // The page's bundler, Vite, crashes on Node.js 21, and needs a feature of 20.19 and 22.12.
-  if (major < 20 || (major === 20 && minor < 19) || major === 21 || (major === 22 && minor < 12)) {
+  if (Number.parseInt(process.versions.node, 10) < NODE_MAJOR_MIN) {
     throw new Error(
-      `Watercooler can't be built with Node.js ${process.versions.node}. It needs 20.19 or a ` +
-        "later 20.x, or at least 22.12. You can get the latest version from https://nodejs.org.",
+      `Watercooler can't be built with Node.js ${process.versions.node}. It needs version ` +
+        `${NODE_MAJOR_MIN} or later, which you can get from https://nodejs.org.`,
     );
   }
 
@@ -92,9 +77,9 @@ function findNpm() {
   return ownNpm.endsWith("npm-cli.js") ? [process.execPath, ownNpm] : ["npm"];
 }
 
-/** Runs npm as a step, with further environment `variables`. */
-function runNpm({ name, activity, args, variables, cwd }) {
-  const env = { ...process.env, ...variables };
+/** Runs npm as a step. */
+function runNpm({ name, activity, args, cwd }) {
+  const env = { ...process.env };
   // npm may belong to another Node.js. Native modules must be compiled for this one.
   env.PATH = `${dirname(process.execPath)}:${process.env.PATH}`;
 
@@ -106,16 +91,8 @@ function runNpm({ name, activity, args, variables, cwd }) {
     env.CPATH = [process.env.CPATH, join(prefix, "include")].filter(Boolean).join(":");
   }
 
-  // Below this level, npm 10 doesn't always say why a download failed.
+  // Below this level, npm doesn't always say why a download failed.
   return runStep({ name, activity, command: [...findNpm(), ...args, "--loglevel=http"], env, cwd });
-}
-
-/** Runs the install scripts of packages, which .npmrc turns off. */
-function compile({ name, activity, packages, variables }) {
-  writeStamp(name, "");
-
-  const args = ["rebuild", "--ignore-scripts=false", "--no-bin-links", ...packages];
-  return runNpm({ name, activity, args, variables });
 }
 
 function hasCompiler() {
@@ -174,7 +151,7 @@ async function installPackages() {
     cwd: STAGING,
   });
 
-  // npm 10 can exit with status 0 after a failed download.
+  // npm can exit with status 0 after a failed download.
   const isComplete = step.succeeded && existsSync(join(STAGING, INSTALLED_LIST));
   if (!isComplete) throw new Error(describeFailure(step));
 
@@ -190,72 +167,17 @@ async function compileWireModules() {
   if (readStamp("wires") === process.versions.modules) return;
   if (process.platform !== "linux" || !hasCompiler()) return;
 
-  const { succeeded, log } = await compile({
+  writeStamp("wires", "");
+  const { succeeded, log } = await runNpm({
     name: "wires",
     activity: "compiling the modules for wired sensors",
-    packages: WIRE_MODULES,
+    // This runs their install scripts, which .npmrc turns off.
+    args: ["rebuild", "--ignore-scripts=false", "--no-bin-links", ...WIRE_MODULES],
   });
   if (!succeeded) {
     console.error(`Wired sensors won't work, because their modules didn't compile: see ${log}.`);
   }
   writeStamp("wires", process.versions.modules);
-}
-
-/** Version 13 comes compiled, but crashes a process without Node-API 10: before Node.js 22.14. */
-function canUsePrebuiltSqlite() {
-  if (Number(process.versions.napi) < 10) return false;
-
-  try {
-    const Database = createRequire(import.meta.url)("better-sqlite3-prebuilt");
-    new Database(":memory:").close();
-    return true;
-  } catch (error) {
-    // From Node.js 24.19 on, version 12 crashes when one of its objects is garbage-collected.
-    if (major < 24) return false;
-
-    throw new Error(
-      `${error.message}\nSQLite can't be loaded with Node.js ${process.versions.node} on this ` +
-        "computer. Delete node_modules and try again. If that fails too, use Node.js 22, for " +
-        "which SQLite can be compiled.",
-    );
-  }
-}
-
-async function prepareSqlite() {
-  if (canUsePrebuiltSqlite()) {
-    mkdirSync(dirname(SQLITE_LINK), { recursive: true });
-    if (!existsSync(SQLITE_LINK)) symlinkSync(PREBUILT_SQLITE, SQLITE_LINK);
-    return;
-  }
-
-  rmSync(dirname(SQLITE_LINK), { recursive: true, force: true });
-
-  const needsOptimised = process.argv.includes("--optimised-sqlite");
-  const optimisedStamp = `${process.versions.modules} optimised`;
-  const stamp = needsOptimised ? optimisedStamp : process.versions.modules;
-  if ([stamp, optimisedStamp].includes(readStamp("sqlite"))) return;
-
-  const step = await compile({
-    name: "sqlite",
-    activity: "downloading or compiling SQLite",
-    packages: ["better-sqlite3"],
-    variables: needsOptimised ? OPTIMISED : UNOPTIMISED,
-  });
-  if (!step.succeeded) throw new Error(describeFailure(step, adviseOnSqlite(step.output)));
-  writeStamp("sqlite", stamp);
-}
-
-function adviseOnSqlite(output) {
-  const wayOut = "Node.js 24 doesn't need this step, so the easiest fix is to install it.";
-  if (!hasCompiler()) {
-    return (
-      `The download failed, and this computer has no compiler. ${wayOut} To install a compiler ` +
-      "instead, run: sudo apt-get install build-essential python3"
-    );
-  }
-
-  // A failed download is why SQLite was compiled, and not why compiling failed.
-  return adviceFor(output.replaceAll(/^.*prebuild-install.*$/gm, "")) ?? wayOut;
 }
 
 /**
@@ -265,7 +187,7 @@ function newest(folder) {
   let latest = modifiedMs(folder);
   if (latest === 0) return latest;
   for (const entry of readdirSync(folder, { withFileTypes: true, recursive: true })) {
-    latest = Math.max(latest, modifiedMs(join(entry.parentPath ?? entry.path, entry.name)));
+    latest = Math.max(latest, modifiedMs(join(entry.parentPath, entry.name)));
   }
   return latest;
 }
@@ -300,7 +222,7 @@ async function setUp() {
   await lockFolder(root);
   await installPackages();
 
-  const steps = [prepareSqlite, compileWireModules, buildProgram];
+  const steps = [compileWireModules, buildProgram];
   const memoryBytes = Math.min(totalmem(), process.constrainedMemory() || Infinity);
   if (memoryBytes < PARALLEL_BYTES_MIN) for (const step of steps) await step();
   else await Promise.all(steps.map((step) => step().catch(reportFailure)));

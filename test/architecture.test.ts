@@ -118,7 +118,7 @@ function sources(): readonly Source[] {
   return ["src", "firmware-bridge/src"].flatMap((folder) =>
     readdirSync(join(ROOT, folder), { recursive: true, withFileTypes: true })
       .filter((entry) => entry.isFile() && /\.tsx?$/.test(entry.name))
-      .map((entry) => join(entry.parentPath ?? entry.path, entry.name))
+      .map((entry) => join(entry.parentPath, entry.name))
       .map((full) => ({ path: full.slice(ROOT.length), text: readFileSync(full, "utf8") })),
   );
 }
@@ -227,7 +227,7 @@ test("the core is pure", () => assert.deepEqual(impurities(sources()), []));
 test("no feature assigns to another", () => assert.deepEqual(hooks(sources()), []));
 test("only tables write entries", () => assert.deepEqual(rawWrites(sources()), []));
 
-// Node.js 20 hangs for ever if it collects garbage during such an export.
+// Node.js has been seen to hang for ever if it collects garbage during such an export.
 test("no generated key is exported as JWK", () => {
   const risky = sources().filter(
     ({ text }) => text.includes("generateKeyPair") && text.includes('export({ format: "jwk"'),

@@ -21,7 +21,7 @@ jobs:
     timeout-minutes: 45
     # The tests need Debian's packages, and root's rights for network namespaces and loop devices.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --privileged --init --volume /dev:/dev
     steps:
       - uses: actions/checkout@v6
@@ -44,5 +44,5 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
       - run: npm test

@@ -20,7 +20,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
           package-manager-cache: false
       - run: npm ci --ignore-scripts --no-audit --no-fund
       - id: list
@@ -41,7 +41,7 @@ jobs:
     runs-on: ubuntu-latest
     # The tests need Debian's packages, and root's rights for network namespaces and loop devices.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --privileged --init --volume /dev:/dev
     env:
       STEP: ${{ matrix.name }}

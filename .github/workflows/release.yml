@@ -27,7 +27,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
       - name: Compare the tag with the version in package.json
         run: |
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
@@ -55,7 +55,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
           package-manager-cache: false
       - run: npm ci --ignore-scripts --no-audit --no-fund
       - run: node scripts/build.mjs --low-memory

@@ -5,14 +5,6 @@ import { builtinModules } from "node:module";
 import { dirname, extname, join } from "node:path";
 import { EXTERNAL } from "../../scripts/bundle/external-packages.mjs";
 
-/**
- * The package has better-sqlite3 13, which comes compiled, so that no Pi has to compile SQLite.
- * A clone on Node.js 20 uses version 12, because 13 does not run there.
- */
-export const SQLITE = {
-  from: "node_modules/better-sqlite3-prebuilt",
-  to: "node_modules/better-sqlite3",
-};
 /** Packages that are needed for compiling only. */
 const NOT_LOADED = /^(?:nan|node-addon-api|typescript|@types\/.*)$/;
 /** Packages that are bundled into the dashboard. */
@@ -45,8 +37,7 @@ const manifestOf = (folder) => JSON.parse(readFileSync(join(folder, "package.jso
 function resolve(name, from) {
   for (let at = from; ; at = dirname(at)) {
     const folder = join(at, "node_modules", name);
-    if (existsSync(join(folder, "package.json")))
-      return folder === SQLITE.to ? SQLITE.from : folder;
+    if (existsSync(join(folder, "package.json"))) return folder;
     if (at === "." || at === "/") return undefined;
   }
 }
@@ -104,9 +95,7 @@ function copyFiles(from, to) {
 
 /** Copies the packages outside the bundle to `program`, without their native modules. */
 export function copyModules(program) {
-  for (const folder of besideBundle()) {
-    copyFiles(folder, join(program, folder === SQLITE.from ? SQLITE.to : folder));
-  }
+  for (const folder of besideBundle()) copyFiles(folder, join(program, folder));
 }
 
 /** Throws if the bundle imports a package that is not in `program`. */

@@ -2,7 +2,6 @@
 import { execFileSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { SQLITE } from "./modules.mjs";
 
 const PINS = readFileSync(new URL("node.sha256", import.meta.url), "utf8");
 
@@ -12,7 +11,7 @@ export const ARCHITECTURES = {
   arm64: { node: "arm64", gnu: "aarch64-linux-gnu", compiler: "g++-aarch64-linux-gnu" },
 };
 
-/** Returns the version of Node.js that is pinned for "amd64" or "arm64", such as "24.24.0". */
+/** Returns the version of Node.js that is pinned for "amd64" or "arm64", such as "26.15.1". */
 export function nodeVersion(arch) {
   const pin = new RegExp(`^\\w+ +node-v([\\d.]+)-linux-${ARCHITECTURES[arch].node}\\.`, "m");
   return pin.exec(PINS)[1];
@@ -71,8 +70,8 @@ export function addRuntime(program, node, arch) {
     run(tool("g++", arch), [...COMPILER_OPTIONS, ...own, source, "-o", built]);
     copyStripped(arch, built, built);
   }
-  const sqlite = `prebuilds/linux-${processor}.node`;
-  copyStripped(arch, join(SQLITE.from, sqlite), join(program, SQLITE.to, sqlite));
+  const sqlite = `node_modules/better-sqlite3/prebuilds/linux-${processor}.node`;
+  copyStripped(arch, sqlite, join(program, sqlite));
   const ports = `node_modules/@serialport/bindings-cpp/prebuilds/linux-${processor}`;
   for (const file of readdirSync(ports).filter((name) => name.includes("glibc"))) {
     copyStripped(arch, join(ports, file), join(program, ports, file));
@@ -101,6 +100,7 @@ export function librariesOf(files) {
       .sort((one, other) => one.localeCompare(other, "en", { numeric: true }))
       .at(-1);
   return [
+    "libatomic1",
     `libc6 (>= ${newest("GLIBC")})`,
     "libgcc-s1",
     `libstdc++6 (>= ${compilerOf(newest("GLIBCXX"))})`,

@@ -19,7 +19,7 @@ export const bundleOptions = {
   splitting: true,
   format: "esm",
   platform: "node",
-  target: "node20",
+  target: "node26",
   external: EXTERNAL,
   plugins: [replaceHttp],
   banner: {

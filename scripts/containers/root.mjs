@@ -7,7 +7,8 @@ import { once, tidy } from "../virtual-pi/kernel.mjs";
 
 /** Most containers can't download anything. They have what our package needs, but no build tools. */
 const PACKAGES = [
-  ...["systemd", "systemd-sysv", "udev", "dbus", "iproute2", "procps", "libstdc++6"],
+  ...["systemd", "systemd-sysv", "udev", "dbus", "iproute2", "procps"],
+  ...["libatomic1", "libstdc++6"],
   ...["ca-certificates", "curl", "sudo", "unattended-upgrades"],
   ...["gpiod", "i2c-tools", "v4l-utils", "bluez", "iw"],
 ].join();

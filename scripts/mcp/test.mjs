@@ -7,11 +7,9 @@ import { join } from "node:path";
 
 const CLIENT = "2.4.1";
 const CONFORMANCE = "0.1.16";
-/** The conformance suite does not run on Node.js 20. */
-const NODE = "22.24.0";
 const CACHE = join(process.env.XDG_CACHE_HOME ?? join(homedir(), ".cache"), "watercooler-mcp");
 
-const folder = join(CACHE, `${CLIENT}-${CONFORMANCE}-${NODE}`);
+const folder = join(CACHE, `${CLIENT}-${CONFORMANCE}`);
 const done = join(folder, "installed");
 if (!existsSync(done)) {
   console.log(`Installing the client and the conformance suite in ${folder} ...`);
@@ -19,9 +17,8 @@ if (!existsSync(done)) {
   const run = (program, ...args) => execFileSync(program, args, { stdio: "inherit" });
   run("python3", "-m", "venv", folder);
   run(join(folder, "bin/pip"), "install", "--quiet", `mcp==${CLIENT}`);
-  const node = `node-${process.platform}-${process.arch}@${NODE}`;
   const suite = `@modelcontextprotocol/conformance@${CONFORMANCE}`;
-  run("npm", "install", "--prefix", folder, "--ignore-scripts", "--loglevel=error", node, suite);
+  run("npm", "install", "--prefix", folder, "--ignore-scripts", "--loglevel=error", suite);
   writeFileSync(done, "");
 }
 

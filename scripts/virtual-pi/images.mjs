@@ -40,9 +40,9 @@ const ROOT_PACKAGES = [
   "v4l-utils",
   "bluez",
   "unattended-upgrades",
+  "libatomic1",
   "libstdc++6",
 ];
-const SQLITE_LINK = "dist/node_modules/better-sqlite3";
 /** Compressing takes longer than it saves. */
 const UNCOMPRESSED = ["-noI", "-noD", "-noF", "-noX", "-no-progress", "-quiet"];
 
@@ -100,10 +100,6 @@ export function appImage(work) {
   const { files } = JSON.parse(readFileSync("package.json", "utf8"));
   for (const path of ["package.json", ...files, ...productionModules()]) {
     cpSync(path, join(program, path), { recursive: true, dereference: true });
-  }
-  // From Node.js 22 on, the setup script links another version of SQLite here.
-  if (existsSync(SQLITE_LINK)) {
-    cpSync(SQLITE_LINK, join(program, SQLITE_LINK), { recursive: true, dereference: true });
   }
   copyFileSync(process.execPath, join(folder, "node"));
   writeAgent(folder);

@@ -1,6 +1,6 @@
 // Formats metrics for Prometheus. This file is only loaded when metrics are first requested.
 
-import { Counter, collectDefaultMetrics, Gauge, Registry } from "prom-client";
+import { Counter, collectDefaultMetrics, Gauge, Registry } from "@prometheus-io/client";
 import type { Metric } from "#base/service";
 import { visibleLines } from "#base/text/visible-text";
 import { MINUTE_MS } from "#base/time/time";

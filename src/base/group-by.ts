@@ -1,4 +1,4 @@
-// A substitute for `Map.groupBy`, which needs Node.js 21.
+// A substitute for `Map.groupBy`, which the oldest browsers that show the dashboard lack.
 
 /** Groups items by key. The items in each group keep their order. */
 export function groupBy<T, K>(items: Iterable<T>, keyOf: (item: T) => K): Map<K, T[]> {

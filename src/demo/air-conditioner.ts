@@ -203,7 +203,7 @@ function float(field: number, value: number): number[] {
 /** Decodes the values in a command, and returns them by field number. */
 function decodeFields(fields: Buffer): ReadonlyMap<number, number> {
   const numbers = new Map<number, number>();
-  for (let offset = 0; offset < fields.length; ) {
+  for (let offset = 0; offset < fields.length;) {
     const tag = fields.readUInt8(offset);
     const isFloat = tag % 8 === WIRE_TYPE.float;
     const valueBytes = isFloat ? 4 : 1;

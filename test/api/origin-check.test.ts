@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { isCrossSite, isLoopback, isOwnHost, parseHost } from "#api/auth/origin-check";
 import { OwnNamesReader, searchDomains } from "#api/http/own-names";
 import { canonicalAddress } from "#base/ip";
@@ -84,18 +84,18 @@ for (const host of refused) {
   });
 }
 
-test("the host check never throws, and refuses malformed headers and arbitrary domains", () => {
-  fc.assert(
+test("the host check never throws, and refuses malformed headers and arbitrary domains", async () => {
+  await fc.assert(
     fc.property(fc.string(), (text) => {
       const host = parseHost(text);
       assert.equal(isOwnHost(text, OWN_NAMES, []) && host === undefined, false);
     }),
   );
-  fc.assert(fc.property(fc.domain(), (name) => !isOwnHost(name, OWN_NAMES, [])));
+  await fc.assert(fc.property(fc.domain(), (name) => !isOwnHost(name, OWN_NAMES, [])));
 });
 
-test("each IPv6 address has one canonical spelling", () => {
-  fc.assert(
+test("each IPv6 address has one canonical spelling", async () => {
+  await fc.assert(
     fc.property(fc.ipV6(), (address) => {
       const once = canonicalAddress(address);
       assert.equal(canonicalAddress(once), once);

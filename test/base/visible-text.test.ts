@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { visibleDocument, visibleJson, visibleLines, visibleText } from "#base/text/visible-text";
 
 const ESC = "\u001b";
@@ -35,8 +35,8 @@ test("output keeps its tabs and line breaks, and keeps colour codes only if colo
   assert.equal(visibleLines(text, "off"), "a\tb\r\n?[31;1mbad?[0m ?[2J\n");
 });
 
-test("hidden characters in JSON are escaped without changing its meaning", () => {
-  fc.assert(
+test("hidden characters in JSON are escaped without changing its meaning", async () => {
+  await fc.assert(
     fc.property(fc.jsonValue(), fc.string({ unit: "binary" }), (value, text) => {
       const json = visibleJson({ value, text }, 2);
       assert.deepEqual(JSON.parse(json), JSON.parse(JSON.stringify({ value, text })));

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { DAY_MS, HOUR_MS } from "#base/time/time";
 import { dayPartOf, endOfDay, localTime, type Week, workingPeriod } from "#base/time/week";
 
@@ -61,7 +61,7 @@ test("working hours handle clock changes, shifts across midnight and holidays", 
   }
 });
 
-test("working and non-working periods alternate exactly at their reported end times", () => {
+test("working and non-working periods alternate exactly at their reported end times", async () => {
   const quarter = fc.nat(95).map((count) => count * 15);
   const day = fc.record({ fromMinute: quarter, toMinute: quarter.map((minute) => minute + 15) });
   const weeks = fc.record({
@@ -79,7 +79,7 @@ test("working and non-working periods alternate exactly at their reported end ti
     assert.deepEqual(workingPeriod(week, untilMs - 1), { isWorking, untilMs });
     assert.equal(workingPeriod(week, untilMs).isWorking, !isWorking);
   });
-  fc.assert(law);
+  await fc.assert(law);
 });
 
 test("endOfDay returns NaN instead of throwing for a time that Date can't represent", () => {

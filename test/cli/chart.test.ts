@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { downsample, drawBars } from "#cli/chart";
 
 test("columns grow in eighths of a cell, and a gap is drawn as a dot", () => {
@@ -10,11 +10,11 @@ test("columns grow in eighths of a cell, and a gap is drawn as a dot", () => {
   assert.deepEqual(drawBars([3, 3], 1), ["▄▄"]);
 });
 
-test("a higher value is never drawn lower", () => {
+test("a higher value is never drawn lower", async () => {
   const value = fc.option(fc.double({ min: -1e6, max: 1e6, noNaN: true }), { nil: undefined });
   const series = fc.array(value, { minLength: 1, maxLength: 40 });
 
-  fc.assert(
+  await fc.assert(
     fc.property(series, fc.integer({ min: 1, max: 9 }), (values, rows) => {
       const lines = drawBars(values, rows);
       assert.equal(lines.length, rows);
@@ -32,12 +32,12 @@ test("a higher value is never drawn lower", () => {
   );
 });
 
-test("a series that is too wide is narrowed by averaging, and keeps its gaps", () => {
+test("a series that is too wide is narrowed by averaging, and keeps its gaps", async () => {
   const wide = [1, 3, undefined, undefined, 5, undefined, 7];
   assert.deepEqual(downsample(wide, 4), [2, undefined, 5, 7]);
   assert.deepEqual(downsample(wide, 7), wide);
 
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(fc.integer(), { minLength: 1 }),
       fc.integer({ min: 1, max: 50 }),

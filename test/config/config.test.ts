@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { nearest } from "#base/text/nearest";
 import { parseDuration } from "#base/time/duration";
 import { checkConfig } from "#config/check";
@@ -209,7 +209,7 @@ test("defaults fill in missing values, and --data or STATE_DIRECTORY sets the da
 test("whatever the input, each problem is one line that starts with the file's name", async () => {
   const yamlish = fc.string({ unit: fc.constantFrom(..."ab: -[]{}\n\t\"'&*!|>#%,0") });
   await fc.assert(
-    fc.asyncProperty(fc.oneof(fc.string(), yamlish), async (text) => {
+    fc.property(fc.oneof(fc.string(), yamlish), async (text) => {
       for (const line of await problems(text)) assert.match(line, /^(w\.yaml:[1-9]|and \d)[^\n]+$/);
     }),
     { numRuns: 500 },

@@ -48,7 +48,7 @@ test("the check ignores advisories for build tools and irrelevant Node.js releas
 });
 
 test("an advisory for a shipped package fails the check, even for a devDependency", () => {
-  const shipped = ["ws", "mqtt-packet", "preact", "better-sqlite3-prebuilt"];
+  const shipped = ["ws", "mqtt-packet", "preact", "better-sqlite3"];
 
   assert.deepEqual(check({ audit: auditOf(...shipped) }), {
     status: 1,

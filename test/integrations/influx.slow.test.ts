@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Counters } from "#base/counters";
 import type { NodeId } from "#base/id";
 import { silentLog } from "#base/log";
@@ -22,7 +22,7 @@ const SELF = "did:key:z6Mkself" as NodeId;
 const READY_MS = 6_000;
 const INTERVAL_MS = 10_000;
 
-test("a written point can be parsed again", () => {
+test("a written point can be parsed again", async () => {
   const word = fc
     .string({ unit: "grapheme", minLength: 1 })
     .filter((text) => !/[\r\n\\]/.test(text));
@@ -40,7 +40,7 @@ test("a written point can be parsed again", () => {
     atMs: fc.nat(),
   });
 
-  fc.assert(
+  await fc.assert(
     fc.property(point, (original) => {
       const { room, device, part, simulated } = original;
       const read = pointIn(formatPoint(original));

@@ -52,7 +52,7 @@ export class MqttSink {
     this.links.add(link);
     link.on("error", () => {});
     let rest = Buffer.alloc(0);
-    link.on("data", (chunk) => {
+    link.on("data", (chunk: Buffer) => {
       rest = Buffer.concat([rest, chunk]);
       for (let packet = packetIn(rest); packet !== undefined; packet = packetIn(rest)) {
         rest = rest.subarray(packet.length);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { NodeId } from "#base/id";
 import {
   buildNextEntry,
@@ -79,9 +79,9 @@ test("each side of a network partition announces once, and not again after mergi
   assert.equal(mesh.sent.length, 2);
 });
 
-test("the records converge after any sequence of updates, partitions and crashes", () => {
+test("the records converge after any sequence of updates, partitions and crashes", async () => {
   const step = fc.tuple(fc.subarray(["hot", "cold"]), fc.subarray(ALL_PIS), fc.subarray(ALL_PIS));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
       const mesh = new Mesh();
       for (const [alerts, online, more] of steps) mesh.update(online, alerts, [...online, ...more]);

@@ -148,7 +148,7 @@ test("300 rooms are split into pages of at most 8 kB, which say how to continue"
   context.mock.method(pi.use(roomsFeature), "known", () => rooms);
 
   const seen: string[] = [];
-  for (let offset: string | undefined = "0"; offset !== undefined; ) {
+  for (let offset: string | undefined = "0"; offset !== undefined;) {
     const { text, bytes } = await call("get_rooms", { offset: Number(offset) });
     assert.ok(bytes <= 8_000, `${bytes} bytes`);
     const { rows, cut = "" } = JSON.parse(text);

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { utf8 } from "#base/bytes/bytes";
 import { nodeIdOfKey } from "#base/id";
 import { silentLog } from "#base/log";

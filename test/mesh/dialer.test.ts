@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Address, addressOf, type NodeId } from "#base/id";
 import { Dialer } from "#mesh/dialer";
 
 const address = fc.nat(12).map((host) => addressOf(`10.0.0.${host}`, 7946));
 const addressLists = fc.array(fc.array(address, { minLength: 1, maxLength: 3 }), { maxLength: 30 });
 
-test("every unreachable peer is reported once, even if several peers share an address", () => {
-  fc.assert(
+test("every unreachable peer is reported once, even if several peers share an address", async () => {
+  await fc.assert(
     fc.property(addressLists, address, (lists, configured) => {
       const dialled: Address[] = [];
       const dialer = new Dialer((next) => dialled.push(next));

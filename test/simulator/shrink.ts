@@ -24,7 +24,7 @@ export function shrink(result: RunResult, run: typeof runPlan = runPlan): readon
   let size = Math.ceil(needed.length / 2);
   while (needed.length > 0 && tries < TRIES_MAX) {
     let removed = false;
-    for (let from = 0; from < needed.length && tries < TRIES_MAX; ) {
+    for (let from = 0; from < needed.length && tries < TRIES_MAX;) {
       const fewer = [...needed.slice(0, from), ...needed.slice(from + size)];
       if (stillFails(fewer)) {
         needed = fewer;

@@ -15,7 +15,7 @@ export function mountTmpfs(at: string, size: string): void {
 export function fill(file: string): void {
   const sink = openSync(file, "w");
   try {
-    for (const block = Buffer.alloc(1024, 1); ; ) writeSync(sink, block);
+    for (const block = Buffer.alloc(1024, 1); ;) writeSync(sink, block);
   } catch (error) {
     assert.equal((error as { code?: string }).code, "ENOSPC");
   } finally {

@@ -64,7 +64,7 @@ export class Capture {
 
 /** The Ethernet frames of a capture. */
 export function* framesOf(capture: Buffer): Generator<Buffer> {
-  for (let at = FILE_HEADER_BYTES; at + RECORD_HEADER_BYTES <= capture.length; ) {
+  for (let at = FILE_HEADER_BYTES; at + RECORD_HEADER_BYTES <= capture.length;) {
     const start = at + RECORD_HEADER_BYTES;
     at = start + capture.readUInt32LE(at + 8);
     if (at <= capture.length) yield capture.subarray(start, at);

@@ -3,7 +3,7 @@
 
 import assert from "node:assert/strict";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Ledger } from "./chaos/ledger.ts";
 import { FAULT_KINDS, type Operation, planRound, versionSignals } from "./chaos/plan.ts";
 import { timesOf } from "./chaos/report.ts";
@@ -14,8 +14,8 @@ import { TortureRecord } from "./chaos/torture-record.ts";
 const anySeed = fc.integer({ min: 0, max: 2 ** 31 });
 const anyRound = fc.integer({ min: 0, max: 500 });
 
-test("a seed determines a round's faults and writes", () => {
-  fc.assert(
+test("a seed determines a round's faults and writes", async () => {
+  await fc.assert(
     fc.property(anySeed, anyRound, (seed, round) => {
       const bounds = { nodes: 6, kinds: FAULT_KINDS };
       assert.deepEqual(planRound(seed, round, bounds), planRound(seed, round, bounds));
@@ -23,9 +23,9 @@ test("a seed determines a round's faults and writes", () => {
   );
 });
 
-test("faults of a round don't conflict, and all end with the round", () => {
+test("faults of a round don't conflict, and all end with the round", async () => {
   const onProcess = ["kill", "stop", "full", "stall", "clock", "corrupt", "clone", "version"];
-  fc.assert(
+  await fc.assert(
     fc.property(anySeed, anyRound, fc.integer({ min: 3, max: 9 }), (seed, round, nodes) => {
       const { faults, operations, lengthMs } = planRound(seed, round, {
         nodes,

@@ -43,7 +43,7 @@ function listEncodings(bytes: Buffer): readonly (string | Buffer)[] {
 
 /** Yields the bodies of the requests or responses in a stream, and any WebSocket messages. */
 function* decodeHttp(stream: Buffer): Generator<Buffer> {
-  for (let rest = stream; rest.length > 0; ) {
+  for (let rest = stream; rest.length > 0;) {
     const start = rest.indexOf(HEAD_END) + HEAD_END.length;
     const head = rest.toString("latin1", 0, start);
     assert.match(head, /^(?:[A-Z]+ \S+ )?HTTP\/1\.[01]\s/, "A connection isn't TLS or HTTP.");
@@ -93,7 +93,7 @@ function decompress(body: Buffer, encoding: string | undefined): Buffer {
 /** Joins the payloads of WebSocket frames (RFC 6455, section 5.2). */
 function unmaskFrames(bytes: Buffer): Buffer {
   const payloads: Uint8Array[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const maskAndLength = bytes.readUInt8(at + 1);
     const short = maskAndLength & 0x7f;
     const lengthBytes = { 126: 2, 127: 8 }[short] ?? 0;

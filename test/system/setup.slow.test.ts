@@ -6,12 +6,12 @@ import { once } from "node:events";
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import test, { type TestContext } from "node:test";
-import { create as createArchive } from "tar";
+import { createSync as createArchive } from "tar";
 import { folder } from "../support/cli-harness.ts";
 import { inRepository } from "../support/repository.ts";
 import { until } from "../support/until.ts";
 
-const PACKAGES = ["better-sqlite3", "better-sqlite3-prebuilt", "i2c-bus", "epoll", "bundler"];
+const PACKAGES = ["i2c-bus", "epoll", "bundler"];
 
 /** Needs a development package, and doesn't finish while the file "hold" exists. */
 const BUILD_SCRIPT = `
@@ -53,10 +53,10 @@ class Project {
   /** Creates a package, and returns its address. */
   pack(name: string): string {
     this.write(`${name}/package.json`, JSON.stringify({ name, version: "1.0.0" }));
-    this.write(`${name}/index.js`, "module.exports = class { close() {} };");
+    this.write(`${name}/index.js`, "");
 
     const file = this.pathOf(`${name}.tgz`);
-    createArchive({ file, cwd: this.root, gzip: true, sync: true }, [name]);
+    createArchive({ file, cwd: this.root, gzip: true }, [name]);
     return `file:${file}`;
   }
 

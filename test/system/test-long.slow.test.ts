@@ -28,7 +28,7 @@ function createProject(context: TestContext, bodies: Readonly<Record<string, str
   execFileSync("git", ["init", "--quiet", project]);
   writeFileSync(join(project, ".gitignore"), "dist\nruns\npid*\n");
 
-  writeFileSync(join(project, "test/helper.ts"), 'export { default as fc } from "fast-check";');
+  writeFileSync(join(project, "test/helper.ts"), 'export * as fc from "fast-check";');
   for (const [name, body] of Object.entries(bodies)) {
     const source = `
       import fs from "node:fs";
@@ -78,7 +78,7 @@ test("an interrupted run stops its test, and resumes with the steps that haven't
 
 test("property tests get a new seed in each run, but a failure is resumed with its seed", async (context) => {
   const project = createProject(context, {
-    law: "fc.assert(fc.property(fc.nat(), () => false));",
+    law: "await fc.assert(fc.property(fc.nat(), () => false));",
   });
   const findFailingSeed = async (...options: string[]) => {
     const { code, steps, outcomes } = await start(context, project, "properties", ...options).ended;

@@ -20,13 +20,6 @@ import { SECOND_MS } from "#base/time/time";
 import type { Timers } from "#base/time/timers";
 import { addressTakenError } from "../actuators/plug.ts";
 
-// The library needs this function, and Node.js 20 lacks it.
-(Promise as { withResolvers?: unknown }).withResolvers ??= () => {
-  const resolvers = {};
-  const promise = new Promise((resolve, reject) => Object.assign(resolvers, { resolve, reject }));
-  return { ...resolvers, promise };
-};
-
 /** The timeout for connecting, and for a ping. */
 const TIMEOUT_MS = 4 * SECOND_MS;
 /** How `waitFor` polls. The firmware collects new states for 100 ms before it sends them. */

@@ -1,7 +1,7 @@
 // Creates the servers behind the API's ports and its socket file. This file handles connections,
 // with their TLS handshakes, limits and timeouts.
 
-import { createServer, IncomingMessage, type Server, type ServerResponse } from "node:http";
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { createServer as createSecureServer } from "node:https";
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
@@ -31,27 +31,10 @@ const TOO_MANY_CONNECTIONS =
   "There are too many connections from this address. Close some dashboards or scripts, or " +
   "use another Pi. Everyone behind the same router or proxy shares this limit.";
 
-/**
- * A request that ignores every `Upgrade` header except the one for WebSockets.
- *
- * Node.js diverts any request with that header, including its body, away from the normal routes.
- * But Java and curl use the header to offer HTTP/2, and expect an ordinary response.
- * `shouldUpgradeCallback` would solve this, but Node.js 20 doesn't have it.
- */
-class UpgradingOnlyToWebSocket extends IncomingMessage {
-  declare private offersUpgrade: boolean;
-
-  get upgrade(): boolean {
-    return this.offersUpgrade && this.headers.upgrade?.toLowerCase() === "websocket";
-  }
-
-  set upgrade(offered: boolean) {
-    this.offersUpgrade = offered;
-  }
-}
-
 const SERVER_OPTIONS = {
-  IncomingMessage: UpgradingOnlyToWebSocket,
+  // Java and curl use the `Upgrade` header to offer HTTP/2, and expect an ordinary response.
+  shouldUpgradeCallback: ({ headers }: IncomingMessage) =>
+    headers.upgrade?.toLowerCase() === "websocket",
   maxHeaderSize: HEADER_BYTES_MAX,
   headersTimeout: HEADERS_MS_MAX,
   requestTimeout: REQUEST_MS_MAX,

@@ -1,5 +1,5 @@
 // Makes outgoing TLS connections trust the operating system's certificate authorities, as curl
-// does. Node.js 20 only offers this as a start-up option, which would cost memory on every Pi.
+// does. Node.js's `getCACertificates` would cost about 5 MB more memory.
 
 import { createSecureContext, rootCertificates, type SecureContext } from "node:tls";
 import { textOrEmpty } from "../optional-file.ts";

@@ -20,7 +20,7 @@ interface RequestHandlers {
 
 /** Passes a server's requests to the handlers, one at a time for each connection. */
 export function handleRequests(server: Server, handlers: RequestHandlers): void {
-  // Node.js 20 silently drops the headers beyond this count, which could hide a proxy's
+  // Node.js can silently drop the headers beyond this count, which could hide a proxy's
   // `X-Forwarded-For`. Keeping one more than we allow shows us which requests to refuse. Without
   // any limit, thousands of empty headers on each connection would take a lot of memory.
   server.maxHeadersCount = HEADERS_MAX + 1;

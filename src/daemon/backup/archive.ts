@@ -6,7 +6,7 @@
 import { createHash } from "node:crypto";
 import { openSync, readSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { Header, Parser, type ReadEntry } from "tar";
+import { type EntryData, Header, type ParseEvent, Parser } from "tar";
 import * as v from "valibot";
 import { readInParts } from "#base/read-in-parts";
 import { err, ok, type Result } from "#base/result";
@@ -135,13 +135,15 @@ export function readArchive({ path, file }: Archive, folder?: string): Result<Ba
       const target = folder !== undefined && isBackedUp(name) ? join(folder, name) : undefined;
       if (target !== undefined) writeFileSync(target, "", { flag: "wx", mode: OWNER_ONLY });
 
-      entry.on("end", () => sums.set(name, sumLine(hash.digest("hex"), name)));
-      entry.on("data", (chunk) => {
-        hash.update(chunk);
-        if (target !== undefined) writeFileSync(target, chunk, { flag: "a" });
-        if (!isBackedUp(name))
-          texts.set(name, Buffer.concat([texts.get(name) ?? Buffer.of(), chunk]));
-      });
+      return {
+        write(chunk) {
+          hash.update(chunk);
+          if (target !== undefined) writeFileSync(target, chunk, { flag: "a" });
+          if (!isBackedUp(name))
+            texts.set(name, Buffer.concat([texts.get(name) ?? Buffer.of(), chunk]));
+        },
+        end: () => sums.set(name, sumLine(hash.digest("hex"), name)),
+      };
     });
 
     const manifest = parseBackupManifest(String(texts.get(MANIFEST_FILE)));
@@ -165,7 +167,7 @@ export function readArchive({ path, file }: Archive, folder?: string): Result<Ba
  * Returns an entry's name. Throws unless the entry is a regular file with a known name, so that an
  * archive can't smuggle in paths, links or devices.
  */
-function checkedName({ path: name, type, size }: ReadEntry): string {
+function checkedName({ path: name, type, size }: EntryData): string {
   const isText = TEXT_FILES.includes(name);
   if (type !== "File" || !(isText || isBackedUp(name))) {
     const printableName = name.replace(/[^\w.-]/g, "?");
@@ -175,28 +177,39 @@ function checkedName({ path: name, type, size }: ReadEntry): string {
   return name;
 }
 
-/** Calls `read` for each entry of a backup. Throws if the file is damaged or incomplete. */
-function eachEntry(file: number, read: (entry: ReadEntry) => void): void {
-  let isComplete = false;
-  const parser = new Parser({ strict: true, onReadEntry: read });
-  // The parser skips entries that it doesn't support. `checkedName` throws for them instead.
-  parser.on("ignoredEntry", checkedName);
-  parser.on("eof", () => {
-    isComplete = true;
-  });
-  parser.on("error", () => {
-    throw new Error("the file is damaged");
-  });
+interface EntryReader {
+  write(chunk: Uint8Array): void;
+  end(): void;
+}
 
-  for (let offset = 0; !isComplete; offset += CHUNK_BYTES) {
+/** Gives each entry of a backup to a new reader. Throws if the file is damaged or incomplete. */
+function eachEntry(file: number, createReader: (entry: EntryData) => EntryReader): void {
+  const parser = new Parser({ strict: true });
+  let reader: EntryReader | undefined;
+
+  for (let offset = 0; ; offset += CHUNK_BYTES) {
     const chunk = Buffer.alloc(CHUNK_BYTES);
     const length = readSync(file, chunk, 0, CHUNK_BYTES, offset);
-    // A tar file starts with the name of its first entry. Checking that name also rejects
-    // compressed files, which the parser would otherwise unpack.
+    // A tar file starts with the name of its first entry.
     if (offset === 0 && chunk.indexOf(MANIFEST_FILE) !== 0)
       throw new Error("the file is not a Watercooler backup");
     if (length === 0) throw new Error("the file is incomplete");
-    parser.write(chunk.subarray(0, length));
+
+    parser.push(chunk.subarray(0, length));
+    for (let event = nextEvent(parser); event !== undefined; event = nextEvent(parser)) {
+      if (event.type === "end") return;
+      if (event.type === "entry") reader = createReader(event.entry);
+      else if (event.type === "body") reader?.write(event.data);
+      else reader?.end();
+    }
+  }
+}
+
+function nextEvent(parser: Parser): ParseEvent | undefined {
+  try {
+    return parser.next();
+  } catch {
+    throw new Error("the file is damaged");
   }
 }
 

@@ -6,7 +6,7 @@
 // Internet, and the reports to systemd (the `notifier`) and to the updater.
 
 import { once } from "node:events";
-import nodeModule from "node:module";
+import { flushCompileCache } from "node:module";
 import { setFlagsFromString } from "node:v8";
 import { EXIT } from "#base/exit";
 import type { Log } from "#base/log";
@@ -153,7 +153,7 @@ async function keepRunning(
   }
 
   // Node.js only writes its compile cache on exit, but many Pis are stopped by a power cut.
-  (nodeModule as { flushCompileCache?(): void }).flushCompileCache?.();
+  flushCompileCache();
   // Set V8's flags only after startup. Once they change, V8 rejects all cached code, including that
   // of Node.js itself.
   setFlagsFromString(`--heap-growing-percent=${HEAP_GROWTH_PERCENT}`);

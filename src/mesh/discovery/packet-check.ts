@@ -132,7 +132,7 @@ function nameEnd(packet: Uint8Array, from: number): number {
   let offset = from;
   let end: number | undefined;
   let length = 0;
-  for (let jumps = 0; jumps <= JUMPS_MAX; ) {
+  for (let jumps = 0; jumps <= JUMPS_MAX;) {
     const size = packet[offset];
     if (size === undefined) return Number.NaN;
     if (size === 0) return end ?? offset + 1;

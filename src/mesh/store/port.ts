@@ -47,8 +47,8 @@ export interface RememberedPeer {
  * How thoroughly replaced and deleted values are wiped from disk.
  *
  * - "log" empties the write-ahead log. This is cheap, but a copy of a row can remain in the
- *   database file, because SQLite doesn't clear a row's old location when it moves the row to
- *   another page, even with `secure_delete`.
+ *   database file, because some versions of SQLite don't clear a row's old location when they
+ *   move the row to another page, even with `secure_delete`.
  * - "file" also rewrites the whole database file (VACUUM), which leaves no copies.
  */
 export type Scrub = "log" | "file";

@@ -310,7 +310,7 @@ export function* localDays(
   [fromMs, toMs]: Span,
 ): Generator<LocalDay> {
   const { zone } = terms.before("week", OFFICE, dayMs);
-  for (let startMs = fromMs; startMs < toMs; ) {
+  for (let startMs = fromMs; startMs < toMs;) {
     const endMs = endOfDay(zone, startMs);
     yield { span: [startMs, Math.min(endMs, toMs)], endMs };
     startMs = endMs;

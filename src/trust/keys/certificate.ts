@@ -73,7 +73,7 @@ export async function runMintScript(
   // Writing fails if the script exits early. Ignore that, because its exit is reported below.
   running.child.stdin?.on("error", () => {}).end(input);
   const { stdout } = await running.catch(({ stderr = "", code }: ExecException) => {
-    throw new Error(stderr.trim().split("\n").at(-1) || `exit code ${code}`);
+    throw new Error(String(stderr).trim().split("\n").at(-1) || `exit code ${code}`);
   });
   return stdout;
 }

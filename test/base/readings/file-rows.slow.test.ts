@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { UnreadableFile } from "#base/readings/files/reasons";
 import { isPlausible } from "#base/readings/kind";
 import { HOUR_MS, MINUTE_MS } from "#base/time/time";
@@ -169,7 +169,7 @@ test("any damage gives plausible readings or an explanation", async () => {
     fc.string(),
   );
   await fc.assert(
-    fc.asyncProperty(fc.array(piece, { size: "medium" }), async (pieces) => {
+    fc.property(fc.array(piece, { size: "medium" }), async (pieces) => {
       const found = await read(HEADER, pieces.join("")).catch((error) =>
         assert.ok(error instanceof UnreadableFile, error),
       );

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Kind } from "#base/readings/kind";
 import { FIRST_READING } from "#base/readings/pauses";
 import { countReading, limitsOfPauses, limitsOfState } from "#base/readings/validity";
@@ -30,9 +30,9 @@ function simulateSender(
 
 const times = (count: number, pauseMs: Millis) => Array.from({ length: count }, () => pauseMs);
 
-test("a measurement is stale and overdue after twice its longest pause plus 2 minutes, or 3 hours", () => {
+test("a measurement is stale and overdue after twice its longest pause plus 2 minutes, or 3 hours", async () => {
   const pauseMs = fc.integer({ min: 10, max: 7_200 }).map((seconds) => seconds * SECOND_MS);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(pauseMs, { minLength: 9, maxLength: 20 }), (pausesMs) => {
       const validMs = Math.min(2 * Math.max(...pausesMs) + 2 * MINUTE_MS, 3 * HOUR_MS);
       assert.deepEqual(simulateSender(pausesMs).limits, { validMs, overdueMs: validMs });

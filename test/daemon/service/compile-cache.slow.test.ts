@@ -21,10 +21,7 @@ test("a node caches its compiled code, and root never shares a cache with the se
   for (const path of ["bin", "package.json", "dist/app"]) {
     fs.cpSync(join(ROOT, path), join(copy, path), { recursive: true, filter });
   }
-  // dist/node_modules only exists if the prebuilt SQLite is used.
-  for (const path of ["node_modules", "dist/node_modules"]) {
-    fs.symlinkSync(join(ROOT, path), join(copy, path));
-  }
+  fs.symlinkSync(join(ROOT, "node_modules"), join(copy, "node_modules"));
 
   const programCache = join(copy, "dist/cache");
   const state = join(copy, "state");

@@ -4,7 +4,6 @@
 import { execFileSync } from "node:child_process";
 import {
   cpSync,
-  existsSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -29,7 +28,6 @@ const COPIED = [
   "package.json",
   "tsconfig.json",
 ];
-const LINKED = ["node_modules", "dist/node_modules"];
 const TOUR = "test/dashboard/layout/pseudo-tour.ts";
 
 function edit(path: string, change: (text: string) => string): void {
@@ -55,9 +53,7 @@ test("adding a language only takes its catalogues and one line of code", { skip 
   const original = (path: string) => inRepository(path);
   for (const path of COPIED) cpSync(original(path), join(copy, path), { recursive: true });
   mkdirSync(join(copy, "dist"));
-  for (const path of LINKED.filter((candidate) => existsSync(original(candidate)))) {
-    symlinkSync(original(path), join(copy, path));
-  }
+  symlinkSync(original("node_modules"), join(copy, "node_modules"));
 
   // Unset NODE_TEST_CONTEXT, or the tour would report in the test runner's binary format.
   const env = { ...process.env, NODE_TEST_CONTEXT: undefined };

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { englishOf } from "#base/problems/diagnosis";
 import { HOUR_MS, SECOND_MS } from "#base/time/time";
 import { MqttDiscovery } from "#firmware-bridge/mqtt/discovery";
@@ -483,7 +483,7 @@ test("hostile messages cause no crash, and no topic that would end the connectio
     }
     assert.ok(offers().length < 50);
   });
-  fc.assert(survives, { numRuns: 100 });
+  await fc.assert(survives, { numRuns: 100 });
 
   const cmps = Object.fromEntries(Array.from({ length: 300 }, (_, index) => [index, {}]));
   for (let index = 0; index < 90; index++)

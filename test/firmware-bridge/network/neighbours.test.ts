@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parseMac } from "#base/mac";
 import { parseHostIp } from "#firmware-bridge/network/arp-table";
 import { parseIpNeigh } from "#firmware-bridge/network/ip-neigh";
@@ -31,7 +31,7 @@ test("only neighbours that have responded to the kernel are returned", () => {
   assert.deepEqual(parseIpNeigh(JSON.parse(RECORDED), ["eth0"]), found.slice(2));
 });
 
-test("the parser never throws, and returns only valid hosts for any input", () => {
+test("the parser never throws, and returns only valid hosts for any input", async () => {
   const entry = fc.record(
     {
       dst: fc.oneof(fc.ipV4(), fc.ipV6(), fc.string()),
@@ -42,7 +42,7 @@ test("the parser never throws, and returns only valid hosts for any input", () =
     },
     { requiredKeys: [] },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(fc.array(fc.oneof(entry, fc.jsonValue())), fc.jsonValue()), (json) => {
       for (const { mac, ip, confirmedMs } of parseIpNeigh(json, [])) {
         assert.equal(parseMac(mac), mac);

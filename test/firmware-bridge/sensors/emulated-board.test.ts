@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import * as v from "valibot";
 import { silentLog } from "#base/log";
 import { EmulatedBoard } from "#firmware-bridge/emulated/board";
@@ -54,7 +54,7 @@ test("law: the real drivers measure the air around the emulated chips", async ()
     co2: fc.integer({ min: 400, max: 40_000 }),
   });
 
-  const property = fc.asyncProperty(anyAir, async (air) => {
+  const property = fc.property(anyAir, async (air) => {
     board.update({ ...BOTH_CHIPS, air: { ...BOTH_CHIPS.air, ...air } });
     fixture.timers.advance(5_000);
     const values = (await fixture.finish(Promise.all(drivers.map((one) => one.measure())))).flat();

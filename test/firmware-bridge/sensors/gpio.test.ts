@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { silentLog } from "#base/log";
 import { englishOf } from "#base/problems/diagnosis";
 import { deviceFault } from "#base/problems/fault-error";
@@ -231,10 +231,10 @@ test("a doorway finds the direction, and ignores people who turn back", () => {
   assert.deepEqual(walk("o- i- o+ i+ o- i-"), ["in"], "levels at the start are not a passage");
 });
 
-test("each person is counted once, for any sequence of people going in and out", () => {
+test("each person is counted once, for any sequence of people going in and out", async () => {
   const ways = { in: "o+ i+ o- i-", out: "i+ o+ i- o-", back: "o+ i+ i- o-" } as const;
   const anyWay = fc.constantFrom(...(["in", "out", "back"] as const));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(anyWay), (people) => {
       const doorway = new Doorway();
       const reported = people.flatMap((person) => walk(ways[person], doorway));

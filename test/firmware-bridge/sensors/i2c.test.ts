@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { englishOf } from "#base/problems/diagnosis";
 import { BLOCKING_COUNT_MAX, BlockingBudget } from "#firmware-bridge/buses/blocking-budget";
 import { crc8, wordsOf, wordWithCrc } from "#firmware-bridge/buses/i2c/driver";
@@ -71,9 +71,9 @@ test("Sensirion's checksum of 0xBEEF is 0x92, as in the datasheet", () => {
   assert.deepEqual(wordsOf(Uint8Array.of(0xbe, 0xef, 0x92)), [0xbeef]);
 });
 
-test("the checksum detects every change of up to two bits in a word", () => {
+test("the checksum detects every change of up to two bits in a word", async () => {
   const bit = fc.integer({ min: 0, max: 23 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 0, max: 0xffff }), bit, bit, (word, firstBit, secondBit) => {
       const bytes = Uint8Array.from(wordWithCrc(word));
       for (const position of new Set([firstBit, secondBit])) {
@@ -118,7 +118,7 @@ test("a BME280's humidity matches the datasheet's formula for any calibration", 
   });
 
   await fc.assert(
-    fc.asyncProperty(trim, fc.integer({ min: 15_000, max: 50_000 }), async (words, raw) => {
+    fc.property(trim, fc.integer({ min: 15_000, max: 50_000 }), async (words, raw) => {
       for (const [register, bytes] of humidityRegisters(words)) chip.load(register, bytes);
       chip.load(0xfd, [raw >> 8, raw & 0xff]);
       const values = await fixture.finish(driver.measure());

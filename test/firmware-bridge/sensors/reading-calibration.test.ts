@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { humidityAt } from "#firmware-bridge/sensors/filters/dew-point";
 import type { FilterSpec } from "#firmware-bridge/sensors/filters/filter-spec";
 import { calibrateLinear } from "#firmware-bridge/sensors/filters/filter-stages";
@@ -22,8 +22,8 @@ test("the test's dew point formula agrees with reference tables", () => {
   assert.ok(Math.abs(dewPoint(21, 100) - 21) < 1e-9);
 });
 
-test("converting humidity to another temperature keeps the dew point, up to 100 %", () => {
-  fc.assert(
+test("converting humidity to another temperature keeps the dew point, up to 100 %", async () => {
+  await fc.assert(
     fc.property(temperature, temperature, humidity, (measured, truth, percent) => {
       const corrected = humidityAt(percent, measured, truth);
       assert.ok(corrected >= 0 && corrected <= 100);
@@ -48,13 +48,13 @@ test("calibrate_linear fits a straight line to scattered points", () => {
   assert.ok(Math.abs(line(10) - 14) < 1e-9 && Math.abs(line(20) - 25) < 1e-9);
 });
 
-test("calibrate_linear reproduces any line from points that lie on it", () => {
+test("calibrate_linear reproduces any line from points that lie on it", async () => {
   const slope = fc.double({ min: 0.1, max: 3, noNaN: true });
   const rawValues = fc.uniqueArray(fc.integer({ min: -50, max: 50 }), {
     minLength: 2,
     maxLength: 6,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(slope, temperature, rawValues, temperature, (a, b, xs, value) => {
       const datapoints = xs.map((x) => [x, a * x + b] as const);
       const result = calibrateLinear(datapoints)(value);
@@ -166,13 +166,13 @@ test("settle reports a change at once, and the next one only when the input is s
 
 const edge = fc.record({ gapMs: fc.integer({ min: 1, max: 300 }), level: fc.constantFrom(0, 1) });
 
-test("binary filters always end on the last level, and settle limits the rate of reports", () => {
+test("binary filters always end on the last level, and settle limits the rate of reports", async () => {
   const spec = fc.constantFrom<FilterSpec>(
     { settle: 100 },
     { delayed_on: 100 },
     { delayed_off: 100 },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(spec, fc.array(edge, { minLength: 1 }), (filter, edges) => {
       let atMs = 0;
       const steps = edges.map(({ gapMs, level }) => {

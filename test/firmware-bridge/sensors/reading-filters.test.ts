@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { FilterSpec } from "#firmware-bridge/sensors/filters/filter-spec";
 import { createFilterChain } from "#firmware-bridge/sensors/filters/filters";
 
@@ -60,7 +60,7 @@ function drive(specs: readonly FilterSpec[], steps: readonly { value: number; ga
   };
 
   for (const { value: input, gapMs } of steps) {
-    for (let dueMs = chain.dueMs(); dueMs !== undefined && dueMs <= nowMs + gapMs; ) {
+    for (let dueMs = chain.dueMs(); dueMs !== undefined && dueMs <= nowMs + gapMs;) {
       note(chain.tick(dueMs), dueMs, "tick");
       const nextMs = chain.dueMs();
       assert.notEqual(nextMs, dueMs, "nothing is due after a tick on time");
@@ -73,8 +73,8 @@ function drive(specs: readonly FilterSpec[], steps: readonly { value: number; ga
   return { reported, times };
 }
 
-test("a chain is never silent for longer than its heartbeat interval", () => {
-  fc.assert(
+test("a chain is never silent for longer than its heartbeat interval", async () => {
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 1 }), (steps) => {
       const { reported, times } = drive([{ median: 3 }, { delta: 50 }, { heartbeat: 500 }], steps);
       for (const atMs of times) {
@@ -85,8 +85,8 @@ test("a chain is never silent for longer than its heartbeat interval", () => {
   );
 });
 
-test("reported values differ by at least delta, except for heartbeats", () => {
-  fc.assert(
+test("reported values differ by at least delta, except for heartbeats", async () => {
+  await fc.assert(
     fc.property(fc.array(step), fc.double({ min: 0.1, max: 40, noNaN: true }), (steps, delta) => {
       const { reported } = drive([{ delta }, { heartbeat: 500 }], steps);
       for (const [index, item] of reported.entries()) {
@@ -98,8 +98,8 @@ test("reported values differ by at least delta, except for heartbeats", () => {
   );
 });
 
-test("a median always lies within the values of its window", () => {
-  fc.assert(
+test("a median always lies within the values of its window", async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.double({ noNaN: true, noDefaultInfinity: true }), { minLength: 1 }),
       fc.integer({ min: 1, max: 9 }),
@@ -127,8 +127,8 @@ const anySpec: fc.Arbitrary<FilterSpec> = fc.oneof(
   fc.record({ round: fc.nat(9) }),
 );
 
-test("no filter chain returns NaN, infinity or negative zero", () => {
-  fc.assert(
+test("no filter chain returns NaN, infinity or negative zero", async () => {
+  await fc.assert(
     fc.property(fc.array(anySpec), fc.array(fc.double()), (specs, values) => {
       const chain = createFilterChain(specs);
       for (const [index, input] of values.entries()) {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { silentLog } from "#base/log";
 import { englishOf } from "#base/problems/diagnosis";
 import { SeededRandom } from "#base/random";
@@ -250,7 +250,7 @@ test("adjusting the offset by the displayed error always gives the reference val
   const small = between(-3, 3);
   const value = between(15, 30);
   await fc.assert(
-    fc.asyncProperty(kinds, small, small, between(0.8, 1.5), value, value, async (...args) => {
+    fc.property(kinds, small, small, between(0.8, 1.5), value, value, async (...args) => {
       const [kind, old, offset, multiply, raw, reference] = args;
       const specs = [{ offset }, { multiply }, { median: 3 }, { round: 1 }];
       const fixture = await startSensor({ filters: { temperature: specs, humidity: specs } });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { utf8 } from "#base/bytes/bytes";
 import { englishOf } from "#base/problems/diagnosis";
 import { deviceFault } from "#base/problems/fault-error";
@@ -31,23 +31,23 @@ test("a line that is longer than the limit is skipped", () => {
   assert.deepEqual(feed("\ufeff3\r4\r\n\n  \n\t5\n"), [3, 4, 5], "old line ends, blank lines");
 });
 
-test("any bytes give the same lines, however they are split into chunks", () => {
+test("any bytes give the same lines, however they are split into chunks", async () => {
   const piece = fc.oneof(
     fc.uint8Array({ maxLength: 700 }),
     fc.json({ maxDepth: 1 }).map((text) => utf8(`${text}\n`)),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(piece),
-      fc.infiniteStream(fc.integer({ min: 1, max: 90 })),
+      fc.iterator(fc.integer({ min: 1, max: 90 }), { minLength: Infinity }),
       (pieces, cuts) => {
         const bytes = Uint8Array.from(pieces.flatMap((item) => [...item]));
         const whole = new TextLines().feed(bytes);
 
         const parser = new TextLines();
         const cut = [];
-        for (let offset = 0; offset < bytes.length; ) {
-          const size = cuts.next().value;
+        for (let offset = 0; offset < bytes.length;) {
+          const size = cuts.next().value ?? 1;
           cut.push(...parser.feed(bytes.subarray(offset, offset + size)));
           offset += size;
         }
@@ -57,8 +57,8 @@ test("any bytes give the same lines, however they are split into chunks", () => 
   );
 });
 
-test("any JSON value gives readings, errors or a greeting", () => {
-  fc.assert(
+test("any JSON value gives readings, errors or a greeting", async () => {
+  await fc.assert(
     fc.property(fc.jsonValue(), (value) => {
       const line = readSerialLine({ name: "box" }, JSON.stringify(value), 0);
       assert.ok(line.type === "hello" || line.readings.length + line.errors.length > 0);

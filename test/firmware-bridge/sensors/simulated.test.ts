@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { SeededRandom } from "#base/random";
 import type { Kind } from "#base/readings/kind";
 import { isPlausible } from "#base/readings/kind";
@@ -36,8 +36,8 @@ function range(readings: readonly Reading[], kind: Kind) {
   return { min: Math.min(...values), max: Math.max(...values), set: new Set(values) };
 }
 
-test("a simulated week has only plausible values, all marked as simulated", () => {
-  fc.assert(
+test("a simulated week has only plausible values, all marked as simulated", async () => {
+  await fc.assert(
     fc.property(fc.nat(), (seed) => {
       const week = simulate(seed, Date.UTC(2026, 0, 5), 7 * 24 * HOUR_MS, 5 * MINUTE_MS);
       for (const { kind, value, simulated } of week) {

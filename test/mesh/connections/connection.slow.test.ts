@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { addressOf, nodeIdOfKey, splitAddress } from "#base/id";
 import { chooseConnection, SIMULTANEOUS_MS_MAX } from "#mesh/connections/connection-table";
 import { MemoryNetwork } from "../../support/fakes/connections.ts";
@@ -124,7 +124,7 @@ test("memory: after any order of dials and breaks, both ends have the same conne
   });
   const plan = fc.array(action, { minLength: 1, maxLength: 60 });
   await fc.assert(
-    fc.asyncProperty(plan, async (actions) => {
+    fc.property(plan, async (actions) => {
       const order = new AnyOrder();
       const network = new MemoryNetwork(order.schedule, () => 0);
       const [a, b] = (await Promise.all(

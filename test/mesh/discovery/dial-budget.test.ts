@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Address, type NodeId, nodeIdOfKey } from "#base/id";
 import {
   CANDIDATE_MS,
@@ -88,12 +88,12 @@ test("unconfirmed nodes are limited, confirmed ones are not", () => {
   assert.equal(admitted(2_000, CANDIDATE_MS), CANDIDATES_MAX, "old ones were replaced");
 });
 
-test("a node's addresses are dialled at most eight times in 30 s, whatever the hints", () => {
+test("a node's addresses are dialled at most eight times in 30 s, whatever the hints", async () => {
   const step = fc.record({
     afterMs: fc.nat(10 * SECOND_MS),
     addresses: fc.array(fc.nat(40).map(at), { maxLength: 12 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 200 }), (steps) => {
       const budget = new DialBudget();
       const id = idOf(1);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { networkInterfaces } from "node:os";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Address, type NodeId, nodeIdOfKey } from "#base/id";
 import { silentLog } from "#base/log";
 import { SeededRandom } from "#base/random";
@@ -71,13 +71,13 @@ test("a Wi-Fi adapter behind many container networks is still used", () => {
   assert.equal(scanSegments([], all)[0]?.name, "wlan1");
 });
 
-test("the packet budget allows a burst, then a fixed rate", () => {
+test("the packet budget allows a burst, then a fixed rate", async () => {
   const budget = new PacketBudget();
   assert.equal(budget.acquire(0, PACKETS_BURST + 5), PACKETS_BURST);
   assert.equal(budget.acquire(0), 0);
   assert.equal(budget.acquire(1_000, 99), PACKETS_PER_SECOND);
   assert.equal(budget.acquire(3_600_000, 99), PACKETS_BURST);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(fc.nat(5_000), fc.integer({ min: 1, max: 5 }))), (steps) => {
       const fresh = new PacketBudget();
       let nowMs = 0;

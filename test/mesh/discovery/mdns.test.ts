@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { type Answer, decode, encode } from "dns-packet";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { IncomingPacket } from "#mesh/discovery/mdns-socket";
 import {
   advertisedNodesIn,
@@ -109,7 +109,7 @@ test("records of another mesh and records with invalid names or ports are ignore
   assert.deepEqual(advertisedNodesIn(many, TAG, V4).malformed, 1);
 });
 
-test("no packet makes the code throw", () => {
+test("no packet makes the code throw", async () => {
   const { responder, querier } = createParts();
   const feed = (packet: IncomingPacket) => {
     advertisedNodesIn(recordsIn(packet), TAG, V4);
@@ -129,9 +129,9 @@ test("no packet makes the code throw", () => {
     fed += 1;
     feed(packet);
   };
-  fc.assert(fc.property(fc.uint8Array({ maxLength: 300 }), tryBytes));
+  await fc.assert(fc.property(fc.uint8Array({ maxLength: 300 }), tryBytes));
   const flips = fc.array(fc.tuple(fc.nat(valid.length - 1), fc.nat(255)), { maxLength: 6 });
-  fc.assert(
+  await fc.assert(
     fc.property(flips, (places) => {
       const bytes = Uint8Array.from(valid);
       for (const [place, value] of places) bytes[place] = value;
@@ -143,7 +143,7 @@ test("no packet makes the code throw", () => {
   const name = fc.constantFrom(SERVICE_TYPE, instanceOf(ID), "", `x.${SERVICE_TYPE}`);
   const type = fc.constantFrom("TXT", "SRV", "A", "AAAA", "PTR", "OPT");
   const record = fc.record({ name, type, ttl: fc.anything(), data: fc.anything() });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(record), (records) => {
       // Hostile packets need not match the decoder's types.
       feed({ questions: [{ name: SERVICE_TYPE, type: "PTR" }], answers: records as Answer[] });

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { clonesAfter, histories, play } from "../clone-history.ts";
 
-test("of two processes with a cloned card, one stops and no write is lost", () => {
-  fc.assert(fc.property(histories, play), { numRuns: 300 });
+test("of two processes with a cloned card, one stops and no write is lost", async () => {
+  await fc.assert(fc.property(histories, play), { numRuns: 300 });
 });
 
 test("a restart ends the alarm, also if the last entries of the copy arrive after it", () => {

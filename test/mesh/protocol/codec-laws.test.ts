@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { ByteWriter } from "#base/bytes/byte-stream";
 import { concatBytes } from "#base/bytes/bytes";
 import * as tlv from "#base/bytes/tlv";
@@ -146,8 +146,8 @@ const damage = fc.oneof(
 );
 
 for (const [type, arbitrary] of Object.entries<fc.Arbitrary<Message>>(messages)) {
-  test(`decoding reverses encoding: ${type}`, () => {
-    fc.assert(
+  test(`decoding reverses encoding: ${type}`, async () => {
+    await fc.assert(
       fc.property(arbitrary, (message) => {
         assert.deepStrictEqual(frames.decode(frames.encode(message)), { ok: true, value: message });
       }),
@@ -155,8 +155,8 @@ for (const [type, arbitrary] of Object.entries<fc.Arbitrary<Message>>(messages))
   });
 }
 
-test("decoding random bytes never throws", () => {
-  fc.assert(
+test("decoding random bytes never throws", async () => {
+  await fc.assert(
     fc.property(
       raw(0, 200),
       fc.constantFrom(1, 2, 3, 4, 6, 8, 16, 17, 32, 33, 34, 48),
@@ -170,8 +170,8 @@ test("decoding random bytes never throws", () => {
   );
 });
 
-test("decoding damaged frames never throws", () => {
-  fc.assert(
+test("decoding damaged frames never throws", async () => {
+  await fc.assert(
     fc.property(anyMessage, damage, (message, harm) => {
       const result = frames.decode(harm(frames.encode(message)));
       assert.equal(typeof result.ok, "boolean");
@@ -180,10 +180,10 @@ test("decoding damaged frames never throws", () => {
   );
 });
 
-test("a message type of a newer version is unknown, not malformed", () => {
+test("a message type of a newer version is unknown, not malformed", async () => {
   const known = new Set([1, 2, 3, 4, 5, 6, 7, 8, 9, 16, 17, 18, 19, 32, 33, 34]);
   const strange = fc.nat(100_000).filter((type) => !known.has(type));
-  fc.assert(
+  await fc.assert(
     fc.property(strange, raw(0, 40), (type, tail) => {
       const writer = new ByteWriter();
       writer.byte(WIRE_VERSION);
@@ -194,8 +194,8 @@ test("a message type of a newer version is unknown, not malformed", () => {
   );
 });
 
-test("fields of a newer version are ignored", () => {
-  fc.assert(
+test("fields of a newer version are ignored", async () => {
+  await fc.assert(
     fc.property(
       anyMessage,
       fc.array(strangeField, { minLength: 1, maxLength: 3 }),
@@ -207,8 +207,8 @@ test("fields of a newer version are ignored", () => {
   );
 });
 
-test("the body of an entry keeps the fields of a newer version, because they are signed", () => {
-  fc.assert(
+test("the body of an entry keeps the fields of a newer version, because they are signed", async () => {
+  await fc.assert(
     fc.property(entry, strangeField, (known, more) => {
       const body = concatBytes([known.body, more]);
       const value = { ...known, body };
@@ -217,8 +217,8 @@ test("the body of an entry keeps the fields of a newer version, because they are
   );
 });
 
-test("a length beyond the end is rejected", () => {
-  fc.assert(
+test("a length beyond the end is rejected", async () => {
+  await fc.assert(
     fc.property(
       anyMessage,
       raw(0, 20),
@@ -234,13 +234,16 @@ test("a length beyond the end is rejected", () => {
   );
 });
 
-const one = <T>(arbitrary: fc.Arbitrary<T>): T =>
-  fc.sample(arbitrary, { numRuns: 1, seed: 7 })[0] as T;
+const one = async <T>(arbitrary: fc.Arbitrary<T>): Promise<T> =>
+  (await fc.sample(arbitrary, { numRuns: 1, seed: 7 }))[0] as T;
 const times = <T>(item: T, count: number): T[] => Array.from({ length: count }, () => item);
 
-test("a list that exceeds its limit is rejected", () => {
-  const somebody = { id: one(id), addresses: [] };
-  const something = one(entry);
+test("a list that exceeds its limit is rejected", async () => {
+  const somebody = { id: await one(id), addresses: [] };
+  const something = await one(entry);
+  const announced = await one(announcement);
+  const someRow = await one(row);
+  const delta = await one(messages.delta);
   const cases: readonly [number, (count: number) => Message][] = [
     [ADDRESSES_MAX, (n) => ({ type: "join", addresses: times(addressOf("a", 1), n) })],
     [PEERS_MAX, (n) => ({ type: "disconnect", contacts: times(somebody, n) })],
@@ -249,13 +252,10 @@ test("a list that exceeds its limit is rejected", () => {
       BROADCASTS_MAX,
       (n) => ({ type: "gossip", broadcasts: times({ entry: something, round: 0 }, n) }),
     ],
-    [ANNOUNCEMENTS_MAX, (n) => ({ type: "ihave", announcements: times(one(announcement), n) })],
-    [ANNOUNCEMENTS_MAX, (n) => ({ type: "graft", wanted: times(one(announcement), n) })],
-    [ROWS_MAX, (n) => ({ type: "vector", exchange: "one-way", rows: times(one(row), n) })],
-    [
-      DELTA_ENTRIES_MAX,
-      (n) => ({ ...one(messages.delta), type: "delta", entries: times(something, n) }),
-    ],
+    [ANNOUNCEMENTS_MAX, (n) => ({ type: "ihave", announcements: times(announced, n) })],
+    [ANNOUNCEMENTS_MAX, (n) => ({ type: "graft", wanted: times(announced, n) })],
+    [ROWS_MAX, (n) => ({ type: "vector", exchange: "one-way", rows: times(someRow, n) })],
+    [DELTA_ENTRIES_MAX, (n) => ({ ...delta, type: "delta", entries: times(something, n) })],
   ];
   for (const [most, make] of cases) {
     assert.equal(frames.decode(frames.encode(make(most))).ok, true, make(0).type);
@@ -263,8 +263,8 @@ test("a list that exceeds its limit is rejected", () => {
   }
 });
 
-test("an entry that exceeds a limit or lacks something is rejected", () => {
-  const { body: _, signature, ...good } = one(entry);
+test("an entry that exceeds a limit or lacks something is rejected", async () => {
+  const { body: _, signature, ...good } = await one(entry);
   const isRead = (content: typeof good) => entries.decode(entries.encode(content), signature).ok;
   assert.equal(isRead({ ...good, key: "k".repeat(KEY_BYTES_MAX) }), true);
   assert.equal(isRead({ ...good, key: "k".repeat(KEY_BYTES_MAX + 1) }), false);
@@ -277,13 +277,13 @@ test("an entry that exceeds a limit or lacks something is rejected", () => {
   assert.equal(entries.decode(new Uint8Array(), signature).ok, false);
 });
 
-test("a random walk that exceeds its limit is rejected", () => {
-  const joiner = { id: one(id), addresses: [] };
+test("a random walk that exceeds its limit is rejected", async () => {
+  const joiner = { id: await one(id), addresses: [] };
   const frame = frames.encode({ type: "forward-join", joiner, ttl: TTL_MAX + 1 });
   assert.equal(frames.decode(frame).ok, false);
 });
 
-test("decoding reverses encoding for all types of fields, and checks their limits", () => {
+test("decoding reverses encoding for all types of fields, and checks their limits", async () => {
   const codec = tlv.record({
     count: tlv.uint(1, 1_000),
     blob: tlv.bytes(2, 8, 2),
@@ -300,7 +300,7 @@ test("decoding reverses encoding for all types of fields, and checks their limit
     inner: plain<{ deep: number }>({ deep: number }),
     list: fc.array(number, { maxLength: 4 }),
   };
-  fc.assert(
+  await fc.assert(
     fc.property(plain(shape), fc.integer({ min: 1, max: 2 ** 40 }), (value, over) => {
       assert.deepStrictEqual(codec.decode(codec.encode(value)), { ok: true, value });
       const wrong = [
@@ -337,8 +337,8 @@ const hello = plain<{ boot: string; credential: Uint8Array; addresses: Address[]
   addresses,
 });
 
-test("a HELLO needs the right mesh and a valid credential", () => {
-  fc.assert(
+test("a HELLO needs the right mesh and a valid credential", async () => {
+  await fc.assert(
     fc.property(id, hello, (peerId, content) => {
       const value = { ...content, version: WIRE_VERSION };
       const sent = encodeHello({ mesh: MESH, ...content });
@@ -350,8 +350,8 @@ test("a HELLO needs the right mesh and a valid credential", () => {
   );
 });
 
-test("decoding random bytes as a HELLO never throws", () => {
-  fc.assert(
+test("decoding random bytes as a HELLO never throws", async () => {
+  await fc.assert(
     fc.property(id, hello, damage, raw(0, 200), (peerId, content, harm, noise) => {
       assert.equal(judgeHello(MESH, peerId, noise).ok, false);
       const damaged = harm(encodeHello({ mesh: MESH, ...content }));

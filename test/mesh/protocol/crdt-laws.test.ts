@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type NodeId, nodeIdOfKey } from "#base/id";
 import type { Stamp } from "#base/time/hlc";
 import type { Lattice } from "#mesh/protocol/crdt/lattice";
@@ -86,13 +86,13 @@ function reached<T, O>(
   });
 }
 
-test("counters are a lattice", () => {
-  checkLattice(pnCounter, reached(pnCounter, fc.integer({ min: -9, max: 9 }), addToCounter));
+test("counters are a lattice", async () => {
+  await checkLattice(pnCounter, reached(pnCounter, fc.integer({ min: -9, max: 9 }), addToCounter));
 });
 
-test("the order of writes is total, even if an origin signs two values with one version", () => {
+test("the order of writes is total, even if an origin signs two values with one version", async () => {
   const order = compareWriteIds;
-  fc.assert(
+  await fc.assert(
     fc.property(write, write, write, (a, b, c) => {
       assert.equal(Math.sign(order(a, b)), -Math.sign(order(b, a)) + 0);
       assert.deepEqual(concurrentWrites([a, b]), concurrentWrites([b, a]));
@@ -103,8 +103,8 @@ test("the order of writes is total, even if an origin signs two values with one 
   );
 });
 
-test("a write replaces the writes that it had seen, whatever the clocks say", () => {
-  fc.assert(
+test("a write replaces the writes that it had seen, whatever the clocks say", async () => {
+  await fc.assert(
     fc.property(write, write, (seen, other) => {
       const later = { ...other, ...replacing([seen]) };
       assert.deepEqual(concurrentWrites([seen, later]), [later]);
@@ -112,8 +112,8 @@ test("a write replaces the writes that it had seen, whatever the clocks say", ()
   );
 });
 
-test("a counter is exact after all replicas were joined", () => {
-  fc.assert(
+test("a counter is exact after all replicas were joined", async () => {
+  await fc.assert(
     fc.property(schedule(fc.integer({ min: -9, max: 9 })), (steps) => {
       let sum = 0;
       for (const step of steps) if (step.type === "act") sum += step.what;

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { addressOf, type NodeId, nodeIdOfKey } from "#base/id";
 import { SeededRandom } from "#base/random";
 import { Hyparview } from "#hyparview/hyparview";
@@ -169,8 +169,8 @@ function checkTtl(sent: Message): void {
   if ("ttl" in sent) assert.ok(sent.ttl >= 0, "the TTL is negative");
 }
 
-test("any sequence of events keeps the rules of the views, and messages need a connection", () => {
-  fc.assert(
+test("any sequence of events keeps the rules of the views, and messages need a connection", async () => {
+  await fc.assert(
     fc.property(
       fc.nat(),
       fc.array(event, { minLength: 100, maxLength: 160, size: "max" }),
@@ -185,8 +185,8 @@ test("any sequence of events keeps the rules of the views, and messages need a c
   );
 });
 
-test("a message from a peer without a connection changes nothing", () => {
-  fc.assert(
+test("a message from a peer without a connection changes nothing", async () => {
+  await fc.assert(
     fc.property(fc.nat(), fc.array(fc.tuple(other, message)), (seed, messages) => {
       const bench = new Bench(seed);
       for (const [peer, received] of messages)

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Intervals } from "#mesh/protocol/replica/merged-writes";
 
 /** Few numbers, so that ranges overlap and the limit for intervals is never reached. */
@@ -10,8 +10,8 @@ const range = fc.tuple(fc.integer({ min: 1, max: SEQ_MAX }), fc.integer({ min: 0
 /** Mostly the next number, as with real writes, and sometimes any other. */
 const step = fc.oneof({ weight: 3, arbitrary: fc.constant("next" as const) }, range);
 
-test("the intervals contain exactly the added numbers, whatever their order", () => {
-  fc.assert(
+test("the intervals contain exactly the added numbers, whatever their order", async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
       const intervals = new Intervals();
       const model = new Set<number>();

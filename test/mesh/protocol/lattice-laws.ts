@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Lattice } from "#mesh/protocol/crdt/lattice";
 
 /** Checks the laws of a lattice with three of its states. */
-export function checkLattice<T>(
+export async function checkLattice<T>(
   lattice: Lattice<T>,
   states: fc.Arbitrary<readonly [T, T, T]>,
-): void {
+): Promise<void> {
   const { join, equals, empty } = lattice;
-  fc.assert(
+  await fc.assert(
     fc.property(states, ([a, b, c]) => {
       assert.ok(equals(join(a, join(b, c)), join(join(a, b), c)), "associative");
       assert.ok(equals(join(a, b), join(b, a)), "commutative");

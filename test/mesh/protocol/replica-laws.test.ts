@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { utf8 } from "#base/bytes/bytes";
 import { HLC_DRIFT_MS_MAX } from "#base/time/hlc";
 import { type Entry, NO_DOT } from "#mesh/protocol/replica/entry";
@@ -86,18 +86,18 @@ function agree(nodes: readonly Node[], expected: Record<string, string>): void {
 /** A case found by chance: sending complete origins again and again blocked all other entries. */
 const FOUND = { seed: -1305046467, path: "20" };
 
-test("replicas are equal after any schedule of loss, repetition, reordering and restarts", () => {
+test("replicas are equal after any schedule of loss, repetition, reordering and restarts", async () => {
   const property = fc.property(fc.nat(), steps, bytesMax, (seed, schedule, most) => {
     const { nodes, expected } = play(seed, schedule);
     assert.ok(settle(nodes, most), "the exchange does not end");
     agree(nodes, expected);
   });
-  fc.assert(property, { numRuns: 1, ...FOUND });
-  fc.assert(property, { numRuns: 300 });
+  await fc.assert(property, { numRuns: 1, ...FOUND });
+  await fc.assert(property, { numRuns: 300 });
 });
 
-test("receiving an old entry again changes nothing", () => {
-  fc.assert(
+test("receiving an old entry again changes nothing", async () => {
+  await fc.assert(
     fc.property(fc.nat(), steps, fc.nat(), (seed, schedule, which) => {
       const { nodes, expected } = play(seed, schedule);
       settle(nodes, BYTES_MAX);
@@ -119,11 +119,11 @@ const writes = fc.array(fc.record({ key: fc.constantFrom(...KEYS), isDeleted: fc
   maxLength: 8,
 });
 
-test("a restored backup keeps entries that were written after it", () => {
+test("a restored backup keeps entries that were written after it", async () => {
   const when = fc.constantFrom("before", "after");
   // The starts of incarnations are sent first, so a delta needs room for more than these.
   const room = fc.constantFrom(1_000, 100_000);
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.nat(),
       writes,
@@ -157,8 +157,8 @@ test("a restored backup keeps entries that were written after it", () => {
   );
 });
 
-test("a forged entry never changes anything", () => {
-  fc.assert(
+test("a forged entry never changes anything", async () => {
+  await fc.assert(
     fc.property(fc.nat(), steps, fc.nat(), fc.nat(511), (seed, schedule, which, bit) => {
       const { nodes } = play(seed, schedule);
       const [one, other] = nodes as [Node, Node];
@@ -224,8 +224,8 @@ test("the size depends on live keys, not on the number of writes", () => {
   assert.ok(peer.replica.size() <= most, `${peer.replica.size()} rows at the peer`);
 });
 
-test("two entries with the same dot are reported, and all replicas keep the same one", () => {
-  fc.assert(
+test("two entries with the same dot are reported, and all replicas keep the same one", async () => {
+  await fc.assert(
     fc.property(fc.nat(), fc.string(), fc.string(), (seed, left, right) => {
       fc.pre(left !== right);
       const [origin, one, other] = [0, 1, 2].map((number) => new Node(number, seed)) as [
@@ -356,7 +356,7 @@ const shortRun = fc.record({
   isSaved: fc.boolean(),
 });
 
-test("nodes agree after many short runs whose first entries were lost", () => {
+test("nodes agree after many short runs whose first entries were lost", async () => {
   const runs = fc.array(shortRun, { minLength: 10, maxLength: 24, size: "max" });
   const property = fc.property(fc.nat(), runs, (seed, all) => {
     const nodes = [0, 1, 2].map((number) => new Node(number, seed)) as [Node, Node, Node];
@@ -381,5 +381,5 @@ test("nodes agree after many short runs whose first entries were lost", () => {
     assert.ok(settle(nodes, 100_000), "the exchange does not end");
     for (const node of [one, other]) assert.equal(node.digest(), origin.digest());
   });
-  fc.assert(property, { numRuns: 60 });
+  await fc.assert(property, { numRuns: 60 });
 });

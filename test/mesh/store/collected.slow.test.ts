@@ -10,7 +10,7 @@ import { WITH_TSX } from "../../support/repository.ts";
 const PROGRAM = fileURLToPath(new URL("./store-at-rest.ts", import.meta.url));
 const LIMIT_MS = 60_000;
 
-// With better-sqlite3 12 on Node.js 24.19 or later, the process crashes within a second.
+// Some combinations of better-sqlite3 and Node.js crash the process within a second.
 test("garbage collection does not crash an idle process that has used a store", () => {
   const folder = mkdtempSync(join(tmpdir(), "watercooler-collected-"));
   const args = [WITH_TSX, PROGRAM, join(folder, "state.db")];

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { utf8 } from "#base/bytes/bytes";
 import { type Address, type NodeId, nodeIdOfKey, PUBLIC_KEY_BYTES } from "#base/id";
 import type { Result } from "#base/result";
@@ -224,8 +224,8 @@ export function storeSuite(name: string, createFixture: () => StoreFixture): voi
     assert.deepEqual(store.commit({ meta: { a: "1" } }, "batched"), { ok: false, error: "broken" });
   });
 
-  test(`${name}: commits and reopening give the same result as a simple model`, () => {
-    fc.assert(
+  test(`${name}: commits and reopening give the same result as a simple model`, async () => {
+    await fc.assert(
       fc.property(fc.array(step(), { maxLength: 25 }), (steps) => {
         const fixture = createFixture();
         try {

@@ -3,12 +3,12 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "node:test";
+import Database from "better-sqlite3";
 import { utf8 } from "#base/bytes/bytes";
 import { nodeIdOfKey } from "#base/id";
 import { silentLog } from "#base/log";
-import { randomInt, SeededRandom } from "#base/random";
 import { openStore } from "#mesh/store/open";
-import type { OriginChange, Scrub, Store } from "#mesh/store/port";
+import type { OriginChange, Store } from "#mesh/store/port";
 import { ASIDE_FILES_MAX } from "#mesh/store/quarantine";
 
 const ORIGIN = nodeIdOfKey(new Uint8Array(32));
@@ -60,32 +60,25 @@ test("data deleted by a batched commit is in no file after the next durable one"
   });
 });
 
-test("after a scrub of the file, no copy of a row that SQLite has moved is left", () => {
-  const filesAfter = (scrub: Scrub, seed: number) => {
-    const random = new SeededRandom(seed);
-    const other = () => ({
-      ...row,
-      key: `${"jl"[randomInt(random, 2)]}${randomInt(random, 20)}`,
-      body: new Uint8Array(100 + randomInt(random, 300)),
-    });
-    const others = () => ({ ...put, put: Array.from({ length: 30 }, other) });
-    let files: readonly string[] = [];
-    inFolder((path, folder) => {
-      const store = open(path);
-      store.commit({ origins: [others(), put, others(), drop] }, "durable");
-      store.commit({ scrub }, "durable");
-      files = filesWith(folder, SECRET);
-      store.close();
-    });
-    return files;
-  };
-  // With SQLite 3.53, about one seed in 150 leaves a copy.
-  const seeds = [404, 456, 531, 540, 727];
-  assert.ok(
-    seeds.some((seed) => filesAfter("log", seed).length > 0),
-    "this SQLite moves rows differently: look for seeds that leave a copy",
-  );
-  for (const seed of seeds) assert.deepEqual(filesAfter("file", seed), []);
+test("a scrub of the file removes the copy of a row that an older SQLite has left", () => {
+  inFolder((path, folder) => {
+    const first = open(path);
+    first.commit({ origins: [put] }, "durable");
+    first.close();
+
+    // SQLite 3.53 could leave such a copy when it moved a row, even with `secure_delete`.
+    const older = new Database(path);
+    older.pragma("secure_delete = OFF");
+    older.exec("DELETE FROM entries WHERE key = 'k'");
+    older.close();
+
+    const store = open(path);
+    store.commit({ scrub: "log" }, "durable");
+    assert.notDeepEqual(filesWith(folder, SECRET), []);
+    store.commit({ scrub: "file" }, "durable");
+    assert.deepEqual(filesWith(folder, SECRET), []);
+    store.close();
+  });
 });
 
 test("a second process on the same data gets a one-line error with the first one's pid", () => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { tables } from "#daemon/features";
 import { KeyListeners } from "#mesh/protocol/replica/key-listeners";
 
@@ -8,8 +8,8 @@ const name = fc.oneof(fc.constantFrom(...tables.all.map((table) => table.name)),
 const rest = fc.constantFrom("", "/", "/lab", "/rules.stuffy", "/access.visitors", "/a/b");
 const key = fc.tuple(name, rest).map((parts) => parts.join(""));
 
-test("a listener hears exactly the keys that change its table, also if it comes late", () => {
-  fc.assert(
+test("a listener hears exactly the keys that change its table, also if it comes late", async () => {
+  await fc.assert(
     fc.property(fc.array(key, { minLength: 1 }), (keys) => {
       const listeners = new KeyListeners();
       for (const one of keys) listeners.notify(one);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { tables } from "#daemon/features";
 import { type Entry, VALUE_BYTES_MAX } from "#mesh/protocol/replica/entry";
 import type { AnyLwwMap } from "#mesh/tables/lww-map";
@@ -99,14 +99,14 @@ const isPrivate = (table: AnyLwwMap) => table.isPrivate(table.entryKey(table.exa
 const kinds = [lwwMaps.filter(isPrivate), lwwMaps.filter((table) => !isPrivate(table))];
 
 /** Checks a law for both kinds of LWW map. The cases do not depend on the list of LWW maps. */
-function assertLaw<T>(cases: fc.Arbitrary<T>, law: (office: Office, input: T) => void): void {
+async function assertLaw<T>(cases: fc.Arbitrary<T>, law: (office: Office, input: T) => void) {
   const property = fc.property(cases, fc.nat(), (input, pick) => {
     for (const kind of kinds) {
       const table = kind[pick % kind.length] ?? assert.fail("one kind of LWW map is missing");
       law(new Office(table), input);
     }
   });
-  fc.assert(property, RUNS);
+  await fc.assert(property, RUNS);
 }
 
 const anyJson = fc.oneof(
@@ -127,9 +127,9 @@ const replacesAll = {
 
 test("the program has LWW maps", () => assert.ok(lwwMaps.length >= 6));
 
-test("all Pis agree, in whatever order and however often entries arrive", () => {
+test("all Pis agree, in whatever order and however often entries arrive", async () => {
   const order = fc.array(fc.nat(), { maxLength: 30 });
-  assertLaw(fc.tuple(steps, order), (office, [history, picks]) => {
+  await assertLaw(fc.tuple(steps, order), (office, [history, picks]) => {
     const late = new Site(9, "late");
     for (const site of office.sites) late.hear(site, 0);
     office.run(history);
@@ -147,26 +147,29 @@ test("all Pis agree, in whatever order and however often entries arrive", () => 
   });
 });
 
-test("a write replaces the earlier writes of a Pi, even if the later ones never arrive", () => {
+test("a write replaces the earlier writes of a Pi, even if the later ones never arrive", async () => {
   const action = fc.constantFrom("set" as const, "delete" as const);
-  assertLaw(fc.tuple(steps, action, action, action), (office, [history, first, second, last]) => {
-    office.run([
-      ...history,
-      { at: 1, action: first },
-      { from: 1, to: 2 },
-      { at: 1, action: second },
-    ]);
-    for (const site of office.sites) office.site(0).hear(site, 0);
-    const who = office.write(0, last);
+  await assertLaw(
+    fc.tuple(steps, action, action, action),
+    (office, [history, first, second, last]) => {
+      office.run([
+        ...history,
+        { at: 1, action: first },
+        { from: 1, to: 2 },
+        { at: 1, action: second },
+      ]);
+      for (const site of office.sites) office.site(0).hear(site, 0);
+      const who = office.write(0, last);
 
-    office.site(2).hear(office.site(0), 0);
-    assert.deepEqual(office.shown(office.site(2)), last === "set" ? [who] : []);
-    assert.deepEqual(office.stored(office.site(2)), office.stored(office.site(0)));
-  });
+      office.site(2).hear(office.site(0), 0);
+      assert.deepEqual(office.shown(office.site(2)), last === "set" ? [who] : []);
+      assert.deepEqual(office.stored(office.site(2)), office.stored(office.site(0)));
+    },
+  );
 });
 
-test("a write replaces all that its Pi had seen, whatever the clocks say", () => {
-  assertLaw(fc.tuple(steps, at), (office, [history, last]) => {
+test("a write replaces all that its Pi had seen, whatever the clocks say", async () => {
+  await assertLaw(fc.tuple(steps, at), (office, [history, last]) => {
     office.run(history);
     for (const action of ["set", "delete"] as const) {
       meet(office.sites, 0);
@@ -178,8 +181,8 @@ test("a write replaces all that its Pi had seen, whatever the clocks say", () =>
   });
 });
 
-test("a value and a deletion survive the removal of their Pi", () => {
-  assertLaw(steps, (office, history) => {
+test("a value and a deletion survive the removal of their Pi", async () => {
+  await assertLaw(steps, (office, history) => {
     office.run(history);
     meet(office.sites, 0);
     const [winner] = office.shown(office.site(0));
@@ -187,8 +190,8 @@ test("a value and a deletion survive the removal of their Pi", () => {
   });
 });
 
-test("a deleted value does not come back from a Pi that is behind", () => {
-  assertLaw(steps, (office, history) => {
+test("a deleted value does not come back from a Pi that is behind", async () => {
+  await assertLaw(steps, (office, history) => {
     office.run([...history, { at: 0, action: "set" }]);
     for (const site of office.sites) office.site(1).hear(site, 0);
     office.write(1, "delete");
@@ -214,7 +217,7 @@ test("a replaced value does not come back after a crash", () => {
   }
 });
 
-test("an invalid entry is never applied and replaces nothing", () => {
+test("an invalid entry is never applied and replaces nothing", async () => {
   const withAnyJson = anyJson.map((json) => writeRecord.encode({ ...replacesAll, json }));
   for (const table of lwwMaps) {
     const office = new Office(table);
@@ -226,7 +229,7 @@ test("an invalid entry is never applied and replaces nothing", () => {
       const shown = office.shown(office.site(0));
       if (entry === undefined || !tables.isValid(entry)) assert.deepEqual(shown, [valid]);
     });
-    fc.assert(property, { numRuns: 10 });
+    await fc.assert(property, { numRuns: 10 });
   }
 });
 
@@ -252,7 +255,7 @@ test("the longest value still fits into an entry that replaces the writes of man
   assert.ok(written && written.length <= VALUE_BYTES_MAX);
 });
 
-test("no key or value of any table makes a rule throw", () => {
+test("no key or value of any table makes a rule throw", async () => {
   const site = new Site(1, "lab-pi");
   const rest = fc.oneof(fc.constantFrom("", "/", "/lab", "/lab/temperature", "/0"), fc.string());
   const property = fc.property(
@@ -268,5 +271,5 @@ test("no key or value of any table makes a rule throw", () => {
       tables.carryOver(key, tables.aged(key, bytes, 1));
     },
   );
-  fc.assert(property, { numRuns: 500 });
+  await fc.assert(property, { numRuns: 500 });
 });

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import * as v from "valibot";
 import { type Values, valueAt, withValue } from "#base/settings/values";
 import { nameKey } from "#mesh/tables/keys";
@@ -47,7 +47,7 @@ const step = fc.oneof(
   fc.record({ at: place, from: place }),
 );
 
-test("each edit is in effect or shown as lost, unless a later edit has replaced it", () => {
+test("each edit is in effect or shown as lost, unless a later edit has replaced it", async () => {
   const law = fc.property(fc.array(step, { maxLength: 20, size: "max" }), (steps) => {
     const sites = createSites();
     // An edit's value is the number of its step, which also identifies the edit.
@@ -76,7 +76,7 @@ test("each edit is in effect or shown as lost, unless a later edit has replaced 
     assert.deepEqual([...inEffect, ...lost].sort(), [...unreplaced.keys()].sort());
     for (const site of sites) assert.deepEqual(outcomeOn(site), { row, lost });
   });
-  fc.assert(law, RUNS);
+  await fc.assert(law, RUNS);
 });
 
 test("the later of two concurrent edits of a field wins, whichever Pi made it", () => {

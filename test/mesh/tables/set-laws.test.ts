@@ -3,7 +3,7 @@
 
 import assert from "node:assert/strict";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import * as v from "valibot";
 import { nameKey } from "#mesh/tables/keys";
 import { lwwMap } from "#mesh/tables/lww-map";
@@ -61,7 +61,7 @@ const step = fc.oneof(
 );
 
 for (const [title, map] of Object.entries({ "a list": table, "a field": tableWithFields })) {
-  test(`in ${title}, each Pi shows all additions and removals that it has heard of`, () => {
+  test(`in ${title}, each Pi shows all additions and removals that it has heard of`, async () => {
     const law = fc.property(fc.array(step, { maxLength: 30, size: "max" }), (steps) => {
       const sites = createSites();
       const known = [new Set<ItemEdit>(), new Set<ItemEdit>(), new Set<ItemEdit>()] as const;
@@ -94,7 +94,7 @@ for (const [title, map] of Object.entries({ "a list": table, "a field": tableWit
         assert.deepEqual(map.get(site.replica, KEY), map.get(sites[0].replica, KEY));
       }
     });
-    fc.assert(law, RUNS);
+    await fc.assert(law, RUNS);
   });
 }
 
@@ -161,7 +161,7 @@ function toggle(site: Site, map: typeof table, item: string, nowMs: number): voi
 }
 
 for (const [title, map] of Object.entries({ "a list": table, "a field": tableWithFields })) {
-  test(`in ${title} with 100 earlier edits, three Pis keep all of their items`, () => {
+  test(`in ${title} with 100 earlier edits, three Pis keep all of their items`, async () => {
     const steps = fc.array(fc.record({ at: place, from: fc.option(place, { freq: 2 }) }), {
       maxLength: 12,
       size: "max",
@@ -183,10 +183,10 @@ for (const [title, map] of Object.entries({ "a list": table, "a field": tableWit
       const items = [...earlier, ...steps.map((_, number) => `new-${number}`)].sort();
       for (const site of sites) assert.deepEqual(outcomeOn(site, map), { items, lost: [] });
     });
-    fc.assert(law, SEEDED_RUNS);
+    await fc.assert(law, SEEDED_RUNS);
   });
 
-  test(`in ${title}, an old card keeps both its own edits and those that it had missed`, () => {
+  test(`in ${title}, an old card keeps both its own edits and those that it had missed`, async () => {
     const toggles = (...items: string[]) =>
       fc.array(fc.constantFrom(...items), { minLength: 1, maxLength: 5 });
     const history = fc.record({
@@ -219,7 +219,7 @@ for (const [title, map] of Object.entries({ "a list": table, "a field": tableWit
       for (const site of [oldCard, other])
         assert.deepEqual(outcomeOn(site, map), { items, lost: [] });
     });
-    fc.assert(law, { ...RUNS, seed: 20 });
+    await fc.assert(law, { ...RUNS, seed: 20 });
   });
 }
 

@@ -6,7 +6,7 @@ import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { SECOND_MS } from "#base/time/time";
 import { EVALUATION_INTERVAL_MS } from "#office/alerts/office-alerts";
 import type { ResolvedAlertDocument } from "#office/alerts/schemas";
@@ -27,16 +27,13 @@ const series = fc
   .map((runs) => runs.flatMap(([value, count]) => Array<number>(count).fill(value)))
   .map((values) => [...values.slice(0, SAMPLES - 1), LIMIT]);
 
-const CASES = fc
-  .sample(
-    fc.record({
-      side: fc.constantFrom("above", "below"),
-      forS: fc.constantFrom(0, 8, 20, 30, 60, 120),
-      values: series,
-    }),
-    { seed: Number(process.env.SEED ?? 1), numRuns: 40 },
-  )
-  .map((one, at) => ({ ...one, name: `room${at}` }));
+const rule = fc.record({
+  side: fc.constantFrom("above", "below"),
+  forS: fc.constantFrom(0, 8, 20, 30, 60, 120),
+  values: series,
+});
+const drawn = await fc.sample(rule, { seed: Number(process.env.SEED ?? 1), numRuns: 40 });
+const CASES = drawn.map((one, at) => ({ ...one, name: `room${at}` }));
 
 test("a threshold rule fires and resolves when the same rule does in Prometheus", {
   skip,

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { ROOM_KINDS } from "#base/readings/kind";
 import { wordsOf } from "#base/text/words";
 import { answerQuestion, completeQuestion } from "#office/ask/ask";
@@ -157,7 +157,7 @@ test("any text gets an answer, or suggestions that can be answered and change no
   const texts = fc.oneof(sentence, fc.string({ unit: "grapheme", maxLength: 300 }));
 
   await fc.assert(
-    fc.asyncProperty(texts, async (question) => {
+    fc.property(texts, async (question) => {
       const { answer: text, intent, suggestions = [] } = await answerQuestion(question, OFFICE);
       assert.match(text, /\S/);
       assert.equal(suggestions.length, intent === "unknown" || intent === "refusal" ? 3 : 0);

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type NodeId, nodeIdOfKey } from "#base/id";
 import { HOUR_MS } from "#base/time/time";
 import {
@@ -43,22 +43,22 @@ function histories(pis: number) {
   });
 }
 
-test("a reading replaces exactly the readings that its Pi had seen, whatever the clocks say", () => {
+test("a reading replaces exactly the readings that its Pi had seen, whatever the clocks say", async () => {
   const law = fc.property(histories(VERSIONS_MAX - 1), (readings) =>
     readings.every((one) =>
       readings.every((other) => replaces(one, other) === one.seen.has(other)),
     ),
   );
-  fc.assert(law, RUNS);
+  await fc.assert(law, RUNS);
 });
 
-test("with any number of Pis, a reading that has seen the others replaces them all", () => {
+test("with any number of Pis, a reading that has seen the others replaces them all", async () => {
   const law = fc.property(histories(3 * VERSIONS_MAX), (readings) => {
     const versions = nextVersions(unreplacedReadings(readings), piOf(0), 0);
     assert.ok(versions.length <= VERSIONS_MAX);
     assert.deepEqual(unreplacedReadings<Versioned>([...readings, { versions }]), [{ versions }]);
   });
-  fc.assert(law, RUNS);
+  await fc.assert(law, RUNS);
 });
 
 test("a leak state of version 0.9.0 is ordered by its stamp", () => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { toHex } from "#base/bytes/bytes";
 import { nodeIdOfKey } from "#base/id";
 import { subtractSpan } from "#office/history/charts";
@@ -43,9 +43,9 @@ function openHour(buckets: readonly Bucket[]): OpenHour {
 
 const bodyOf = (buckets: Iterable<Bucket>) => toHex(encodeSegment(rawSegment([...buckets])));
 
-test("decoding reverses encoding for segments of all tiers", () => {
+test("decoding reverses encoding for segments of all tiers", async () => {
   const tiers = fc.constantFrom<Tier>("raw", "minute", "hour");
-  fc.assert(
+  await fc.assert(
     fc.property(readings, tiers, fc.nat(86_400_000), (generated, tier, holdMs) => {
       const raw = mergeReadings(generated, []);
       const { spanMs } = PLANS[tier];
@@ -57,25 +57,29 @@ test("decoding reverses encoding for segments of all tiers", () => {
   );
 });
 
-test("the same readings have the same encoding, whatever their order and origin", () => {
-  fc.assert(
-    fc.property(readings, fc.infiniteStream(fc.boolean()), (generated, coins) => {
-      const whole = bodyOf(mergeReadings(openHour(generated).readings(), []));
-      const backwards = openHour([...generated].reverse());
-      assert.equal(bodyOf(mergeReadings(backwards.readings(), [])), whole);
+test("the same readings have the same encoding, whatever their order and origin", async () => {
+  await fc.assert(
+    fc.property(
+      readings,
+      fc.iterator(fc.boolean(), { minLength: Infinity }),
+      (generated, coins) => {
+        const whole = bodyOf(mergeReadings(openHour(generated).readings(), []));
+        const backwards = openHour([...generated].reverse());
+        assert.equal(bodyOf(mergeReadings(backwards.readings(), [])), whole);
 
-      // Two peers with overlapping parts of the readings merge them.
-      const left = generated.filter(() => coins.next().value);
-      const right = generated.filter((bucket) => !left.includes(bucket) || coins.next().value);
-      assert.equal(bodyOf(mergeReadings(left, right)), whole);
-      assert.equal(bodyOf(mergeReadings(right, left)), whole);
-      assert.equal(bodyOf(mergeReadings(mergeReadings(left, right), left)), whole);
-    }),
+        // Two peers with overlapping parts of the readings merge them.
+        const left = generated.filter(() => coins.next().value);
+        const right = generated.filter((bucket) => !left.includes(bucket) || coins.next().value);
+        assert.equal(bodyOf(mergeReadings(left, right)), whole);
+        assert.equal(bodyOf(mergeReadings(right, left)), whole);
+        assert.equal(bodyOf(mergeReadings(mergeReadings(left, right), left)), whole);
+      },
+    ),
   );
 });
 
-test("hours are the same whether they are computed from minutes or from readings", () => {
-  fc.assert(
+test("hours are the same whether they are computed from minutes or from readings", async () => {
+  await fc.assert(
     fc.property(readings, (generated) => {
       const minutes = PackedBuckets.of(rollUp(generated, "minute"));
       assert.deepEqual(rollUpSorted(minutes, "minute", "hour"), rollUp(generated, "hour"));
@@ -83,8 +87,8 @@ test("hours are the same whether they are computed from minutes or from readings
   );
 });
 
-test("a roll-up counts all readings, and each mean is between minimum and maximum", () => {
-  fc.assert(
+test("a roll-up counts all readings, and each mean is between minimum and maximum", async () => {
+  await fc.assert(
     fc.property(readings, (generated) => {
       const minutes = rollUp(generated, "minute");
       assert.equal(
@@ -98,13 +102,13 @@ test("a roll-up counts all readings, and each mean is between minimum and maximu
   );
 });
 
-test("decoding random bytes never throws, and each accepted segment can be encoded again", () => {
+test("decoding random bytes never throws, and each accepted segment can be encoded again", async () => {
   const damaged = fc.tuple(readings, fc.nat(), fc.nat(255)).map(([generated, position, byte]) => {
     const body = encodeSegment(rawSegment(mergeReadings(generated, [])));
     body[position % body.length] = byte;
     return body;
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(fc.uint8Array({ maxLength: 200 }), damaged), (bytes) => {
       const decoded = decodeSegment(bytes);
       if (decoded.ok) assert.deepEqual(decodeSegment(encodeSegment(decoded.value)), decoded);
@@ -114,14 +118,14 @@ test("decoding random bytes never throws, and each accepted segment can be encod
   );
 });
 
-test("decoding reverses encoding for journals", () => {
+test("decoding reverses encoding for journals", async () => {
   const journalReading = fc.record({
     series: fc.integer({ min: 1, max: 8_192 }),
     atMs: fc.nat(4_000_000_000_000),
     steps: fc.integer({ min: -1e11, max: 1e11 }),
     holdMs: fc.nat(86_400_000),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(journalReading), (generated) => {
       const plain = generated.map((reading) => ({ ...reading }));
       assert.deepEqual(decodeJournal(encodeJournal(plain)), plain);
@@ -129,9 +133,9 @@ test("decoding reverses encoding for journals", () => {
   );
 });
 
-test("subtracting a span keeps exactly the times outside it", () => {
+test("subtracting a span keeps exactly the times outside it", async () => {
   const span = fc.tuple(fc.nat(50), fc.nat(50)).map(([from, more]) => [from, from + more] as const);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(span), span, (spans, gone) => {
       const left = subtractSpan(spans, gone);
       const isIn =
@@ -147,9 +151,9 @@ test("subtracting a span keeps exactly the times outside it", () => {
 
 const hashes = fc.array(fc.uint8Array({ minLength: 32, maxLength: 32 }), { maxLength: 8 });
 
-test("an open hour returns its readings unchanged, whatever timestamps a peer gave them", () => {
+test("an open hour returns its readings unchanged, whatever timestamps a peer gave them", async () => {
   const shift = fc.constantFrom(0, Number.MAX_SAFE_INTEGER - 2 * START_MS);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(reading, { maxLength: 600, size: "max" }), shift, (generated, shiftMs) => {
       const shifted = generated.map(({ atMs, sum }) => bucketOf(atMs + shiftMs, sum));
       assert.deepEqual([...openHour(shifted).readings()], shifted);
@@ -157,10 +161,10 @@ test("an open hour returns its readings unchanged, whatever timestamps a peer ga
   );
 });
 
-test("decoding reverses encoding for messages and manifests, and random bytes never throw", () => {
+test("decoding reverses encoding for messages and manifests, and random bytes never throw", async () => {
   const tier = fc.constantFrom<Tier>("raw", "minute", "hour");
   const wanted = fc.constantFrom("manifest" as const, "segments" as const, "unsealed" as const);
-  fc.assert(
+  await fc.assert(
     fc.property(hashes, tier, wanted, fc.nat(1_000_000), (parts, spanTier, wantedPart, number) => {
       const startMs = number * PLANS[spanTier].spanMs;
       const span = { origin: SERIES.origin, tier: spanTier, startMs };
@@ -201,7 +205,7 @@ test("decoding reverses encoding for messages and manifests, and random bytes ne
     }),
   );
 
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 120 }), (bytes) => {
       decodeHistoryMessage(bytes);
       decodeManifest(bytes);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { isDeepStrictEqual } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { DAY_MS, HOUR_MS, MINUTE_MS } from "#base/time/time";
 import { type Bucket, bucketOf } from "#office/history/storage/bucket";
 import { mergeReadings, mergeSegments } from "#office/history/storage/merge";
@@ -38,16 +38,19 @@ const join = (left: Segment, right: Segment) =>
   unpackSegment(mergeSegments(packSegment(left), packSegment(right)));
 
 for (const tier of TIERS) {
-  test(`the segments of the tier "${tier}" form a lattice`, () => {
+  test(`the segments of the tier "${tier}" form a lattice`, async () => {
     const segments = fc
       .tuple(readings, fc.nat(2))
       .map(([raw, holdMs]) => segmentOf(tier, raw, holdMs));
-    checkLattice({ empty: segmentOf(tier, []), join, equals: isDeepStrictEqual }, three(segments));
+    await checkLattice(
+      { empty: segmentOf(tier, []), join, equals: isDeepStrictEqual },
+      three(segments),
+    );
   });
 
-  test(`in the tier "${tier}", a copy with only some of the readings changes nothing`, () => {
-    fc.assert(
-      fc.property(readings, fc.infiniteStream(fc.boolean()), (raw, coins) => {
+  test(`in the tier "${tier}", a copy with only some of the readings changes nothing`, async () => {
+    await fc.assert(
+      fc.property(readings, fc.iterator(fc.boolean(), { minLength: Infinity }), (raw, coins) => {
         const all = mergeReadings(raw, []);
         const part = segmentOf(
           tier,
@@ -72,7 +75,7 @@ test("a merged hour keeps its first readings if it has too many, in any order of
   assert.deepEqual(join(hourOf(START_MS + 1), hourOf(START_MS)), merged);
 });
 
-test("in whichever order copies are stored, each roll-up contains the finer tiers", (context) => {
+test("in whichever order copies are stored, each roll-up contains the finer tiers", async (context) => {
   const { recorder, segments, file } = new HistoryFixture(`${tempFolder(context)}/history.db`);
   context.after(() => file.close());
   recorder.load();
@@ -83,7 +86,7 @@ test("in whichever order copies are stored, each roll-up contains the finer tier
     maxLength: 8,
   });
   let seriesCount = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(copies, (generated) => {
       const series = { ...SERIES, sensor: `sensor${seriesCount++}` };
       const state = recorder.index.find(series) ?? assert.fail("There are too many series.");

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Kind } from "#base/readings/kind";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { ChartSteps } from "#office/history/chart-steps";
@@ -55,9 +55,9 @@ function meanOf(readings: readonly Bucket[]): number {
 const storedAs = (tier: Tier, readings: readonly Bucket[]) =>
   tier === "raw" ? readings : rollUp(readings, tier);
 
-test("a door's share of time is the same in every tier and for every step", () => {
+test("a door's share of time is the same in every tier and for every step", async () => {
   const steps = fc.constantFrom(MINUTE_MS, 10 * MINUTE_MS, HOUR_MS);
-  fc.assert(
+  await fc.assert(
     fc.property(readingsOf(fc.nat(1)), steps, (readings, stepMs) => {
       for (const tier of TIERS) {
         const { mean } = figuresOf("contact", tier, [storedAs(tier, readings)], stepMs);
@@ -69,8 +69,8 @@ test("a door's share of time is the same in every tier and for every step", () =
   );
 });
 
-test("a kettle's mean doesn't depend on how often it reports, and no tier loses its peaks", () => {
-  fc.assert(
+test("a kettle's mean doesn't depend on how often it reports, and no tier loses its peaks", async () => {
+  await fc.assert(
     fc.property(readingsOf(fc.nat(200_000)), (readings) => {
       const watts = readings.map(({ sum }) => sum / 100);
       const range = Math.max(...watts) - Math.min(...watts);
@@ -85,18 +85,22 @@ test("a kettle's mean doesn't depend on how often it reports, and no tier loses 
   );
 });
 
-test("the readings of two Pis that take turns to report a sensor form one line", () => {
-  fc.assert(
-    fc.property(readingsOf(fc.nat(1)), fc.infiniteStream(fc.boolean()), (readings, coins) => {
-      const first = readings.filter(() => coins.next().value);
-      const runs = [first, readings.filter((reading) => !first.includes(reading))];
-      const { mean } = figuresOf(
-        "contact",
-        "raw",
-        runs.filter(({ length }) => length > 0),
-      );
-      assert.ok(Math.abs(mean - meanOf(readings)) < 1e-9);
-    }),
+test("the readings of two Pis that take turns to report a sensor form one line", async () => {
+  await fc.assert(
+    fc.property(
+      readingsOf(fc.nat(1)),
+      fc.iterator(fc.boolean(), { minLength: Infinity }),
+      (readings, coins) => {
+        const first = readings.filter(() => coins.next().value);
+        const runs = [first, readings.filter((reading) => !first.includes(reading))];
+        const { mean } = figuresOf(
+          "contact",
+          "raw",
+          runs.filter(({ length }) => length > 0),
+        );
+        assert.ok(Math.abs(mean - meanOf(readings)) < 1e-9);
+      },
+    ),
   );
 });
 
@@ -110,8 +114,8 @@ test("minutes and hours that were stored without timing stay as they are", () =>
   assert.deepEqual([min, mean, max], [20, 22, 25]);
 });
 
-test("timing replaces what version 0.9.0 makes of the same readings, but never a fuller copy", () => {
-  fc.assert(
+test("timing replaces what version 0.9.0 makes of the same readings, but never a fuller copy", async () => {
+  await fc.assert(
     fc.property(readingsOf(fc.nat(5_000)), (readings) => {
       for (const tier of ["minute", "hour"] as const) {
         const timed = rollUp(readings, tier);
@@ -129,9 +133,9 @@ test("timing replaces what version 0.9.0 makes of the same readings, but never a
   );
 });
 
-test("the largest values can be stored, and still count their readings", () => {
+test("the largest values can be stored, and still count their readings", async () => {
   const series = { origin: idOf(1), sensor: "meter", kind: "count", room: "lab" } as const;
-  fc.assert(
+  await fc.assert(
     fc.property(
       readingsOf(
         fc.oneof(

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { DAY_MS, MINUTE_MS } from "#base/time/time";
 import type { Entry } from "#mesh/protocol/replica/entry";
 import { ONLY } from "#mesh/tables/keys";
@@ -57,40 +57,47 @@ const write = fc.oneof(
 );
 const writes = fc.array(write, { minLength: 5, maxLength: 25 });
 
-test("all Pis show the same map, in whatever order and however often the entries arrive", () => {
-  const property = fc.property(writes, fc.infiniteStream(fc.nat()), (steps, picks) => {
-    // Two clocks are wrong, and the last Pi is out of contact.
-    const sites = [0, 0, 5_000, -5_000].map(
-      (aheadMs, index) => new Site(index + 1, `p${index}`, aheadMs),
-    );
-    const living = sites.slice(0, -1);
-    // A Pi only accepts entries from Pis whose credentials it has.
-    meet(sites, 0);
-    connect(living);
+test("all Pis show the same map, in whatever order and however often the entries arrive", async () => {
+  const property = fc.property(
+    writes,
+    fc.iterator(fc.nat(), { minLength: Infinity }),
+    (steps, picks) => {
+      // Two clocks are wrong, and the last Pi is out of contact.
+      const sites = [0, 0, 5_000, -5_000].map(
+        (aheadMs, index) => new Site(index + 1, `p${index}`, aheadMs),
+      );
+      const living = sites.slice(0, -1);
+      // A Pi only accepts entries from Pis whose credentials it has.
+      meet(sites, 0);
+      connect(living);
 
-    const sent = new Set(sites.flatMap(entriesOf));
-    for (const { by, subnet, mac, atMs, ...step } of steps) {
-      const site = sites[by] ?? assert.fail();
-      if ("report" in step) hostTable.set(site.at(atMs), { mac, subnet }, step.report);
-      else if ("role" in step) setRole(site, step.role, subnet);
-      else hostTable.delete(site.at(atMs), { mac, subnet });
-      for (const entry of entriesOf(site)) sent.add(entry);
-    }
-
-    for (const site of living) {
-      const pending = [...sent, ...[...sent].filter(() => picks.next().value % 2 === 0)];
-      while (pending.length > 0) {
-        const [entry = assert.fail()] = pending.splice(picks.next().value % pending.length, 1);
-        site.replica.join(entry, NOW_MS, site.wall(NOW_MS));
-        // Reading the map fills the caches, which the next entry must invalidate.
-        mapOf(site);
+      const sent = new Set(sites.flatMap(entriesOf));
+      for (const { by, subnet, mac, atMs, ...step } of steps) {
+        const site = sites[by] ?? assert.fail();
+        if ("report" in step) hostTable.set(site.at(atMs), { mac, subnet }, step.report);
+        else if ("role" in step) setRole(site, step.role, subnet);
+        else hostTable.delete(site.at(atMs), { mac, subnet });
+        for (const entry of entriesOf(site)) sent.add(entry);
       }
-    }
 
-    const [first, ...others] = living.map((site) => mapOf(site));
-    for (const map of others) assert.deepEqual(map, first);
-  });
-  fc.assert(property, { numRuns: 60 });
+      for (const site of living) {
+        const pending = [...sent, ...[...sent].filter(() => (picks.next().value ?? 0) % 2 === 0)];
+        while (pending.length > 0) {
+          const [entry = assert.fail()] = pending.splice(
+            (picks.next().value ?? 0) % pending.length,
+            1,
+          );
+          site.replica.join(entry, NOW_MS, site.wall(NOW_MS));
+          // Reading the map fills the caches, which the next entry must invalidate.
+          mapOf(site);
+        }
+      }
+
+      const [first, ...others] = living.map((site) => mapOf(site));
+      for (const map of others) assert.deepEqual(map, first);
+    },
+  );
+  await fc.assert(property, { numRuns: 60 });
 });
 
 /**

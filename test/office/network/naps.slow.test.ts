@@ -3,7 +3,7 @@
 
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import fc from "fast-check";
+import { SeededRandom } from "#base/random";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { networkFeature } from "#office/network/feature";
 import { phoneChange } from "#office/people/changes";
@@ -15,11 +15,11 @@ import { macOf, personOf, ScanningOffice, showsAll } from "./scanning-office.ts"
  * then answers for 30 s.
  */
 function napping(fromMs: Millis, seed: number): (atMs: Millis) => boolean {
-  const nap = fc.integer({ min: 2 * MINUTE_MS, max: 7 * MINUTE_MS });
-  const naps = fc.sample(nap, { seed, numRuns: 300, unbiased: true });
+  const random = new SeededRandom(seed);
+  const drawNapMs = () => Math.round((2 + 5 * random.next()) * MINUTE_MS);
   let awakeUntilMs = fromMs;
   return (atMs) => {
-    while (atMs >= awakeUntilMs) awakeUntilMs += (naps.pop() ?? assert.fail()) + 30 * SECOND_MS;
+    while (atMs >= awakeUntilMs) awakeUntilMs += drawNapMs() + 30 * SECOND_MS;
     return atMs >= awakeUntilMs - 30 * SECOND_MS;
   };
 }

@@ -19,7 +19,7 @@ const people = (node: NodeProcess) => node.get<PersonDocument[]>("/v1/people");
 function filesWith({ plan: { data } }: NodeProcess, text: string): readonly string[] {
   return readdirSync(data, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
-    .map((entry) => join(entry.parentPath ?? entry.path, entry.name))
+    .map((entry) => join(entry.parentPath, entry.name))
     .filter((file) => readFileSync(file).includes(text));
 }
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { toHex } from "#base/bytes/bytes";
 import type { Change } from "#base/change";
 import { BY_MQTT } from "#feature/author";
@@ -44,8 +44,8 @@ const step = fc.oneof(
   fc.record({ type: fc.constant("hear" as const), at, from: at }),
 );
 
-test("all Pis agree on a device's owner in any order of messages, and forget a deleted name", () => {
-  fc.assert(
+test("all Pis agree on a device's owner in any order of messages, and forget a deleted name", async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 24 }), (steps) => {
       const sites = threeSites();
       for (const [nowMs, action] of steps.entries()) {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { NodeId } from "#base/id";
 import { tables } from "#daemon/features";
 import { pnCounter } from "#mesh/protocol/crdt/pn-counter";
@@ -61,8 +61,8 @@ const walk = fc.record({ at: fc.nat(2), ins: fc.nat(3), outs: fc.nat(3) });
 const hear = fc.record({ from: fc.nat(2), to: fc.nat(2) });
 const reset = fc.record({ resetAt: fc.nat(2) });
 
-test("all replicas have the same count, it includes everybody, and it is never negative", () => {
-  fc.assert(
+test("all replicas have the same count, it includes everybody, and it is never negative", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.oneof(walk, walk, hear), { maxLength: 30 }), (steps) => {
       const sites = threeSites();
       let nowMs = 0;
@@ -84,8 +84,8 @@ test("all replicas have the same count, it includes everybody, and it is never n
   );
 });
 
-test("a reset only removes the passages that its writer had seen, in any order", () => {
-  fc.assert(
+test("a reset only removes the passages that its writer had seen, in any order", async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.oneof(walk, hear, reset), { maxLength: 20 }),
       fc.array(walk, { maxLength: 5 }),
@@ -137,10 +137,10 @@ test("a reset needs a door sensor in the room, and never removes more than was c
   assert.equal(a.fold(8)?.net, 1);
 });
 
-test("the likelihood of occupancy halves each half-life, but more slowly if people were counted", () => {
+test("the likelihood of occupancy halves each half-life, but more slowly if people were counted", async () => {
   const ages = fc.nat(10 * HOUR_MS);
   const count = fc.option(fc.nat(9), { nil: undefined });
-  fc.assert(
+  await fc.assert(
     fc.property(ages, ages, count, (movedMs, passedMs, counted) => {
       const likelihoodAt = (moved: number, passed: number) =>
         likelihoodOf({ movedMs: moved, passedMs: passed, count: counted }, HALF_LIFE_MS);

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { deviceTable, sampleTable } from "#office/devices/tables";
 import { roomRules } from "#office/rooms/combining-rules";
 import { doorFolds } from "#office/rooms/doors";
@@ -35,8 +35,8 @@ function office() {
   return { a, b, c, sites, measure, adopt, remove, readings, lab };
 }
 
-test("thermometers at 20, 21 and 25 °C give 21, whichever Pis report them", () => {
-  fc.assert(
+test("thermometers at 20, 21 and 25 °C give 21, whichever Pis report them", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.nat(3), { minLength: 3, maxLength: 3 }), (pis) => {
       const { sites, adopt, measure, lab } = office();
       for (const [index, value] of [20, 21, 25].entries()) {

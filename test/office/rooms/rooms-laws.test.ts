@@ -3,7 +3,7 @@
 
 import assert from "node:assert/strict";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Kind } from "#base/readings/kind";
 import type { NodeContext } from "#mesh/node-context";
 import type { Replica } from "#mesh/protocol/replica/replica";
@@ -189,10 +189,10 @@ const leaves = fc.integer({ min: 1, max: SITES - 1 }).map(
     },
 );
 
-test("cached rooms and rooms computed one by one match a computation from scratch", () => {
+test("cached rooms and rooms computed one by one match a computation from scratch", async () => {
   const often = [measures, measures, shares, shares, waits, waits];
   const step = fc.oneof(...often, removes, moves, sets, registers, walks, adopts, leaves);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 25 }), (steps) => {
       const office = new CachingOffice();
       for (const [index, applyStep] of steps.entries()) {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parse } from "yaml";
 import { officeJsonSchema } from "#config/json-schema";
 import { SCHEMA_BY_KEY } from "#config/office-schema";
@@ -141,7 +141,7 @@ test("no setting can name a file or an environment variable", () => {
   assert.doesNotMatch(JSON.stringify(officeJsonSchema()), /"\w*(?:file|env|path|dir|command)":/);
 });
 
-test("resolving arbitrary keys and values never fails, and applies or refuses each key", () => {
+test("resolving arbitrary keys and values never fails, and applies or refuses each key", async () => {
   const keys = fc.constantFrom(
     ...SCHEMA_BY_KEY.keys(),
     "rules.a",
@@ -171,7 +171,7 @@ test("resolving arbitrary keys and values never fails, and applies or refuses ea
     size: "large",
   });
 
-  fc.assert(
+  await fc.assert(
     fc.property(rows, (pairs) => {
       const checked = new Map(pairs.map(([key, value]) => [key, checkSetting(key, value)]));
       const { applied, refused } = resolve(checked);

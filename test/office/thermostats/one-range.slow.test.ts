@@ -3,7 +3,7 @@
 
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { decideRoomLook } from "#dashboard/problems/room-look";
 import type { AnswerDocument } from "#office/ask/schemas";
@@ -103,7 +103,7 @@ async function troublesIn(context: TestContext, scene: Scene): Promise<string> {
 
 test("a room's card, answers, history and report always agree on whether it is comfortable", (context) =>
   fc.assert(
-    fc.asyncProperty(scenes, async (scene) => void (await troublesIn(context, scene))),
+    fc.property(scenes, async (scene) => void (await troublesIn(context, scene))),
     { numRuns: 20, endOnFailure: true },
   ));
 

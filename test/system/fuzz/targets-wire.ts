@@ -163,7 +163,7 @@ const names: FuzzTarget = {
 /** Splits an input into messages. Each follows its length in two bytes. */
 export function pieces(input: Uint8Array): readonly Uint8Array[] {
   const found: Uint8Array[] = [];
-  for (let at = 0; at + 2 <= input.length; ) {
+  for (let at = 0; at + 2 <= input.length;) {
     const length = (input[at] ?? 0) * 256 + (input[at + 1] ?? 0);
     found.push(input.subarray(at + 2, at + 2 + length));
     at += 2 + length;

@@ -125,10 +125,9 @@ test("the MCP server works with the official client, and passes conformance scen
 
   for (const scenario of SCENARIOS) {
     await context.test(`the conformance scenario ${scenario} passes`, async () => {
-      const node = join(folder, `node_modules/node-${process.platform}-${process.arch}/bin/node`);
       const suite = join(folder, "node_modules/.bin/conformance");
       const args = [suite, "server", "--url", `${pi.api}/mcp`, "--scenario", scenario];
-      const { stdout } = await run(node, args, { cwd: office.folder });
+      const { stdout } = await run(process.execPath, args, { cwd: office.folder });
       assert.match(stdout, /Passed: ([1-9]\d*)\/\1, 0 failed/);
     });
   }

@@ -107,7 +107,7 @@ export class WeekTime {
       });
     };
 
-    // Node.js 20 has no diagnostics channel for a request that has no socket yet.
+    // This also sees a request that has no socket yet.
     const { onSocket } = ClientRequest.prototype;
     ClientRequest.prototype.onSocket = function (...args) {
       if (this.getHeader("User-Agent") === "watercooler") watch(this);
@@ -139,7 +139,7 @@ export class WeekTime {
     this.isFast = true;
     while (this.nowMs < untilMs) {
       this.step(Math.min(stepMs, untilMs - this.nowMs));
-      for (let quiet = 0; quiet < 2; ) {
+      for (let quiet = 0; quiet < 2;) {
         const before = this.traffic;
         await (this.open.size > 0 && quiet < 0 ? sleep(1) : turn());
         if (this.open.size > 0) quiet = -1;

@@ -140,7 +140,7 @@ function readObjects(objects: Buffer) {
 
 /** Yields each object. Stops at a truncated or unknown one, because we can't tell where it ends. */
 function* split(objects: Buffer): Generator<[id: number, data: Buffer]> {
-  for (let offset = 0; offset + 1 < objects.length; ) {
+  for (let offset = 0; offset + 1 < objects.length;) {
     const id = objects.readUInt8(offset++);
     let length = Number(LENGTHS[id]);
     if (WITH_LENGTH.includes(id)) length = objects.readUInt8(offset++);

@@ -25,7 +25,7 @@ export const decodeQingping: Decoder = ({ serviceData }) => {
   const values: Measurement[] = [];
   let battery: number | undefined;
   // Each object consists of an id byte, a length byte and the data.
-  for (let offset = OBJECTS_OFFSET; offset + 2 < data.length; ) {
+  for (let offset = OBJECTS_OFFSET; offset + 2 < data.length;) {
     const id = data.readUInt8(offset);
     const end = offset + 2 + data.readUInt8(offset + 1);
     if (end > data.length) break;

@@ -25,7 +25,7 @@ export const calibrate: CreateStage = (channel, next) => {
     const calibration = offsetOf(channel) !== 0 && {
       uncorrected: findUncorrected(channel, last.reading.value),
     };
-    // We use `Object.assign`, because a spread that adds a field is slow in Node 20.
+    // We use `Object.assign`, because a spread that adds a field can be slow.
     next(Object.assign({}, last.reading, { value: reportedValue, ageMs }, calibration));
   };
 

@@ -71,7 +71,7 @@ function* listRequests(all: readonly UploadSeries[]) {
 
 function* splitIntoRequests(series: UploadSeries) {
   const { room, sensor, kind, intervalMs, times, values, summaries } = series;
-  for (let index = 0; index < times.length; ) {
+  for (let index = 0; index < times.length;) {
     const first = index;
     const startMs = times[index] as Millis;
     const body = {

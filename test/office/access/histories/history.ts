@@ -10,7 +10,7 @@
 // crashes before that counts as not having received the value. This never applies to revocations.
 
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { SECOND_MS } from "#base/time/time";
 import { FEATURES } from "#daemon/features";
 import type { Feature } from "#feature/feature";
@@ -75,7 +75,7 @@ export interface Tally {
 /** Throws an error with the shortest failing history that fast-check finds. */
 export async function playHistories(numRuns: number): Promise<Tally> {
   const tally = { writes: 0, lostWithTheirPi: 0, revokedCredentials: 0, removedPis: 0 };
-  const property = fc.asyncProperty(histories, async ({ seed, steps }) => {
+  const property = fc.property(histories, async ({ seed, steps }) => {
     let cleanUp = async () => {};
     const scope = { after: (callback: typeof cleanUp) => (cleanUp = callback) };
     const history = new History(new MemoryOffice(scope, { seed, features: NEEDED_FEATURES }));

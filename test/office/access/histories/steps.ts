@@ -1,6 +1,6 @@
 // The steps of a random history. Their numbers pick from lists that grow while the history runs.
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 export const PI_COUNT = 5;
 

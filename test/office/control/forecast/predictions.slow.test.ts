@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
 import type { ActuatorPolicy } from "#office/control/inputs";
 import type { NextChange } from "#office/thermostats/shared/next-change";
@@ -86,33 +86,28 @@ test("a device switches at the predicted temperature or time, and not before", a
   const seen = new Set<string>();
   const platforms = fc.constantFrom("relay", "ir");
 
-  const property = fc.asyncProperty(
-    policies,
-    platforms,
-    histories,
-    async (policy, platform, steps) => {
-      const room = new ControlledRoom(policy, platform, 21);
-      for (const { degC, isWindowOpen, forMs } of steps) {
-        Object.assign(room, { degC, isWindowOpen });
-        await room.run(forMs + CHECK_MS);
-      }
-      await waitUntilObeyed(room);
+  const property = fc.property(policies, platforms, histories, async (policy, platform, steps) => {
+    const room = new ControlledRoom(policy, platform, 21);
+    for (const { degC, isWindowOpen, forMs } of steps) {
+      Object.assign(room, { degC, isWindowOpen });
+      await room.run(forMs + CHECK_MS);
+    }
+    await waitUntilObeyed(room);
 
-      // Each event either switches the device, or leaves only a later kind of event to wait for.
-      const to = room.desired === "on" ? "off" : "on";
-      for (const type of ["window-closed", "threshold", "time"]) {
-        const { next } = room;
-        if (room.desired === to || next.type !== type) continue;
+    // Each event either switches the device, or leaves only a later kind of event to wait for.
+    const to = room.desired === "on" ? "off" : "on";
+    for (const type of ["window-closed", "threshold", "time"]) {
+      const { next } = room;
+      if (room.desired === to || next.type !== type) continue;
 
-        assert.equal(next.to, to);
-        seen.add(`${type} ${to}`);
-        await bringAbout(room, next);
-      }
+      assert.equal(next.to, to);
+      seen.add(`${type} ${to}`);
+      await bringAbout(room, next);
+    }
 
-      assert.equal(room.desired, to, `it still waits for ${JSON.stringify(room.next)}`);
-      await waitUntilObeyed(room);
-    },
-  );
+    assert.equal(room.desired, to, `it still waits for ${JSON.stringify(room.next)}`);
+    await waitUntilObeyed(room);
+  });
   await fc.assert(property, { numRuns: 150 });
 
   const expected = ["threshold off", "threshold on", "time off", "time on", "window-closed on"];
