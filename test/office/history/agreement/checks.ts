@@ -108,7 +108,9 @@ export class PeriodChecks {
 
     for (const room of ["workshop", "lab"]) {
       const span = this.widenToStored();
-      const right = this.scene.reference.figures([room], "contact", span)?.mean;
+      const shareOf = (one: Span) => this.scene.reference.figures([room], "contact", one)?.mean;
+      // As in `compare`, the share may be that of the period or that of its whole hours.
+      const right = [shareOf(this.period.span), shareOf(span)];
       // A part of a stored hour has the share of the whole hour.
       const allowed = SHARE + (span === this.period.span ? 0 : HOUR_MS / (span[1] - span[0]));
       const isMerged = room === "lab" && span !== this.period.span;
@@ -116,7 +118,7 @@ export class PeriodChecks {
       const about = `${room}, ${this.label}`;
       const shown = [page.rooms.find(isOf(room))?.summary, addUpRows(exported.filter(isOf(room)))];
       for (const figures of shown)
-        this.scene.tally.compare(name, about, figures?.mean, right, allowed);
+        this.scene.tally.compareWithAny(name, about, figures?.mean, right, allowed);
     }
   }
 
