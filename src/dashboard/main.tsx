@@ -4,6 +4,7 @@
 import "./browser/old-browser.ts";
 import { render } from "preact";
 import { App } from "./app/app.tsx";
+import { ignoreSecondTaps } from "./browser/double-tap.ts";
 import { ignoreInputIfFramed } from "./browser/framed.ts";
 import { syncNodeClock } from "./browser/node-clock.ts";
 import { loadChoices, settingsWith } from "./browser/preferences.ts";
@@ -13,6 +14,7 @@ import { resumeSignOuts } from "./connection/sign-out.ts";
 import { loadLanguage } from "./texts/load-language.ts";
 
 ignoreInputIfFramed();
+ignoreSecondTaps();
 
 // Get the Pi's time early, before the live data arrives. A failure is ignored here, because the
 // live connection reports a Pi that doesn't respond.

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import test from "node:test";
-import type { Page, Request, WebSocketRoute } from "playwright-core";
+import type { Request } from "playwright-core";
 import { AS_ADMINISTRATOR, ask, headersOf } from "../support/api-harness.ts";
 import { until } from "../support/until.ts";
 import { card, skip, tableRow, toggleAccountMenu, waitForText } from "./chromium.ts";
@@ -10,6 +10,7 @@ import { Inspector } from "./layout/inspector.ts";
 import { serveOffice } from "./layout/offices.ts";
 import { addressesOf } from "./layout/page-addresses.ts";
 import { routeKinds, SCREENS, unfold } from "./layout/tour.ts";
+import { addNetworkSwitch } from "./network-switch.ts";
 import { serveKitchen } from "./served-office.ts";
 import { browser } from "./shared-browser.ts";
 import { openSignedIn } from "./sign-in.ts";
@@ -58,28 +59,6 @@ test("every page reloads all of its reads after someone else's edit", { skip }, 
     await tableRow(page, new RegExp(`^${name}`)).waitFor({ timeout: FOLLOW_MS_MAX });
   }
 });
-
-/** Returns switches for the page's connection to the API. Its own files still load. */
-async function addNetworkSwitch(page: Page) {
-  let state: "connected" | "cut" = "connected";
-  const sockets: WebSocketRoute[] = [];
-  await page.route("**/v1/**", (route) => (state === "cut" ? route.abort() : route.fallback()));
-  await page.routeWebSocket("**/v1/live", (socket) => {
-    if (state === "cut") return void socket.close();
-
-    socket.connectToServer();
-    sockets.push(socket);
-  });
-
-  const cut = async () => {
-    state = "cut";
-    for (const socket of sockets.splice(0)) await socket.close();
-  };
-  const restore = () => {
-    state = "connected";
-  };
-  return { cut, restore };
-}
 
 /** Notes each text that the connection's status shows from now on. */
 const WATCH_STATUS = `{

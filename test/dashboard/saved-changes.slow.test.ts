@@ -1,42 +1,19 @@
 // Checks that what the page shows as done is saved, even if the user is in a hurry.
 
 import assert from "node:assert/strict";
-import test, { type TestContext } from "node:test";
+import test from "node:test";
 import type { Locator, Page } from "playwright-core";
 import type { PlanDocument, ReadingDocument, RoomDocument } from "#office/rooms/schemas";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { OLIVIA } from "../support/administrator.ts";
-import { RealOffice } from "../support/real-office.ts";
-import { until, WAIT_MS_MAX } from "../support/until.ts";
-import { card, chooseInRow, screenshot, skip, WALL, waitForText } from "./chromium.ts";
+import { until } from "../support/until.ts";
+import { card, chooseInRow, screenshot, skip, waitForText } from "./chromium.ts";
+import { type Lab, startLab } from "./heated-lab.ts";
 import { SCREENS } from "./layout/tour.ts";
-import { browser } from "./shared-browser.ts";
 import { openSignedIn, sendPassword } from "./sign-in.ts";
 
 const DRAWING = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 180 100">
   <rect x="1" y="1" width="178" height="98" fill="none" stroke="grey" /></svg>`;
-
-/** Starts a real Pi whose lab has a heater, and a sensor that reads 24 °C. */
-async function startLab(context: TestContext) {
-  const office = RealOffice.empty(context);
-  const [pi] = await office.add({ name: "lab-pi" });
-  await pi.up();
-  await pi.send("POST", "/v1/rooms", { name: "Studio" });
-  const heater = { platform: "simulated_switch", kind: "heating", name: "Heater" };
-  for (const device of [heater, { platform: "push", name: "Desk" }]) {
-    await pi.send("POST", "/v1/devices", { ...device, room: "studio" });
-  }
-  await pi.send("PATCH", "/v1/thermostats/studio", { mode: "heat", comfort: 22 });
-  await pi.send("PUT", "/v1/targets/studio/temperature", { value: 23 });
-  await pi.send("POST", "/v1/readings", { sensor: "Desk", temperature: 24, humidity: 40 });
-
-  const profile = await browser.newContext({ viewport: WALL, locale: "en-GB" });
-  context.after(() => profile.close());
-  profile.setDefaultTimeout(WAIT_MS_MAX);
-  return { pi, profile, session: await office.addAdministrator() };
-}
-
-type Lab = Awaited<ReturnType<typeof startLab>>;
 
 test("the page saves what it shows as done", { skip }, async (context) => {
   const lab = await startLab(context);

@@ -25,6 +25,7 @@ import { arrival } from "../connection/page-move.ts";
 import { reloadAfterReconnect } from "../connection/read-cache.ts";
 import { noteOnlinePis, originsToTry } from "../connection/serving-pi.ts";
 import { may, refreshUser, useUser } from "../connection/user.ts";
+import { LateError } from "../forms/action-error.tsx";
 import { EmptyState, Loading } from "../parts/layout.tsx";
 import { lazy } from "../parts/lazy.tsx";
 import { StayRegistered } from "../people/stay-registered.tsx";
@@ -149,6 +150,7 @@ export function App() {
       {FullScreenView === undefined && !isAccessDenied && mayHavePeople && <StayRegistered />}
       <AccessOverlays />
       <UnsavedTargets />
+      <LateError />
       {move && FullScreenView === undefined && <MoveNotice wasSignedIn={move.wasSignedIn} />}
       {isFullScreen ? <AutomaticReload /> : <ReloadOffer />}
       <p class="visually-hidden" aria-live="polite">
@@ -290,7 +292,7 @@ function useOffice() {
           isWithheld = false;
           void refreshUser();
           reloadAfterReconnect();
-          startFollowing(message.edits);
+          startFollowing(message);
         } else if (message.edits !== undefined) {
           followEdit(message.edits);
         }

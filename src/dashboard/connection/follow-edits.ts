@@ -2,6 +2,7 @@
 // was edited, so the page reloads all of its reads, and the user's rights.
 
 import type { EditsDocument } from "#office/status/schemas";
+import type { LiveSnapshot } from "./live-messages.ts";
 import { readCache, reloadCurrentData, reloadHistory } from "./read-cache.ts";
 import { refreshUser } from "./user.ts";
 
@@ -14,9 +15,15 @@ let state: "idle" | "pausing" | "outdated" = "idle";
 /** The `history_revision` that the Pi last sent, and the one that the charts and reports show. */
 let latestHistory: number | undefined;
 let shownHistory: number | undefined;
+/** The ID of the Pi that has sent these revisions. Each Pi has its own numbers. */
+let followedPi: string | undefined;
 
-/** Notes the revisions with which a new connection begins, because each Pi has its own numbers. */
-export function startFollowing(edits: EditsDocument | undefined): void {
+/** Begins to follow a new connection, and reloads charts and reports that may have missed an edit. */
+export function startFollowing({ self, edits }: LiveSnapshot): void {
+  const isUnchanged = self.id === followedPi && edits?.history_revision === shownHistory;
+  if (followedPi !== undefined && !isUnchanged) reloadHistory();
+
+  followedPi = self.id;
   latestHistory = edits?.history_revision;
   shownHistory = latestHistory;
 }

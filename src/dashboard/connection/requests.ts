@@ -8,6 +8,7 @@
 import type { TFunction } from "i18next";
 import type { ErrorResponse } from "#api/schemas";
 import { parseJson } from "#base/text/json";
+import { noteAction } from "../browser/double-tap.ts";
 import { Shared } from "../browser/shared.ts";
 import { type LabelOf, type Refusal, refusalText } from "../texts/refusal-text.ts";
 import {
@@ -97,6 +98,7 @@ export async function sendIfAllowed<T = unknown>(
   body?: unknown,
   options: Pick<RequestOptions, "ifMatch" | "signal"> = {},
 ): Promise<WriteResult<T>> {
+  noteAction();
   const result = await sendAsUserOrVisitor<T>(path, { method, body, ...options });
   if (result.ok && method !== "GET") writeCount.set(writeCount.value + 1);
 

@@ -23,6 +23,7 @@ import { ReadStatus } from "../connection/read-status.tsx";
 import { errorText, send, type WriteResult } from "../connection/requests.ts";
 import { useRead } from "../connection/use-read.ts";
 import { may, useUser } from "../connection/user.ts";
+import { useActionError } from "../forms/action-error.tsx";
 import { HowToGetPermission } from "../forms/allowed.tsx";
 import { CardError, Folded, Segmented, Select, SmallButton } from "../parts/controls.tsx";
 import { Icon } from "../parts/icon.tsx";
@@ -142,7 +143,7 @@ export async function switchNow(wanted: SwitchRequest, locale: Locale): Promise<
 
 function useSwitch({ room, actuator }: ActuatorDocument) {
   const t = useTexts("common");
-  const [error, setError] = useState("");
+  const [error, setError] = useActionError();
   const [isSending, setSending] = useState(false);
 
   const switchTo = async (state: "on" | "off" | "auto", spanS?: number) => {

@@ -4,9 +4,16 @@
 import type { ComponentChildren, ComponentProps } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { errorText, type WriteResult } from "../connection/requests.ts";
-import { SecondaryButton, Select, type SelectProps, SmallButton } from "../parts/controls.tsx";
+import {
+  SecondaryButton,
+  Select,
+  type SelectProps,
+  SmallButton,
+  submitting,
+} from "../parts/controls.tsx";
 import { Dialog } from "../parts/dialog.tsx";
 import { useTexts } from "../texts/locale.ts";
+import { useErrorReporter } from "./action-error.tsx";
 import { SignInAfter } from "./allowed.tsx";
 
 /** The values of a form's fields by their names. */
@@ -39,27 +46,34 @@ export function Form(props: FormProps) {
   const [isBusy, setBusy] = useState(false);
   // Undefined while there is no result, and "" after a success.
   const [error, setError] = useState<string>();
+  const fail = useErrorReporter(setError);
+  const element = useRef<HTMLFormElement>(null);
 
-  const handleSubmit = async (event: Event & { readonly currentTarget: HTMLFormElement }) => {
-    event.preventDefault();
-    if (isBusy || (question !== undefined && !confirm(question))) return;
+  const submitFields = async () => {
+    const form = element.current;
+    if (form === null || (question !== undefined && !confirm(question))) return;
 
     setError(undefined);
     setBusy(true);
-    const form = event.currentTarget;
     const fields = Object.fromEntries(new FormData(form)) as Fields;
     const result = await submit(fields).catch(() => undefined);
     setBusy(false);
 
-    if (!result) return setError(t("noAnswer"));
-    if (!result.ok) return setError(errorText(result, t, (place) => findLabel(form, place)));
+    if (!result) return fail(t("noAnswer"));
+    if (!result.ok) return fail(errorText(result, t, (place) => findLabel(form, place)));
 
     setError("");
     onSuccess?.(fields);
   };
 
   return (
-    <form class="fields" method="post" onSubmit={handleSubmit} onInput={() => setError(undefined)}>
+    <form
+      ref={element}
+      class="fields"
+      method="post"
+      onSubmit={submitting(submitFields)}
+      onInput={() => setError(undefined)}
+    >
       {children}
       {error && (
         <p role="alert">

@@ -1,12 +1,12 @@
 // Asks the user before a device, a Pi or a room is moved, if the move affects anything.
 // Giving an actuator another use takes it away from its rules in the same way.
 
-import { useState } from "preact/hooks";
 import { failure, lacksPermission, send, type WriteResult } from "../connection/requests.ts";
 import { SecondaryButton } from "../parts/controls.tsx";
 import { Dialog } from "../parts/dialog.tsx";
 import { useTexts } from "../texts/locale.ts";
 import { Dependents, isChecking, useDependents } from "./dependents.tsx";
+import { useQuestion } from "./use-question.ts";
 
 type Verb = "move" | "change";
 
@@ -32,7 +32,7 @@ interface Question {
  */
 export function useConfirmMove() {
   const t = useTexts("common");
-  const [question, setQuestion] = useState<Question>();
+  const { question, ask } = useQuestion<Omit<Question, "answer">, "move" | "back">();
 
   async function confirmMove<T>(
     { name, preview, verb = "move" }: Move,
@@ -45,10 +45,7 @@ export function useConfirmMove() {
     // The user has already declined to sign in, so don't ask them anything else.
     if (!dependents.ok && lacksPermission(dependents)) return dependents;
 
-    const choice = await new Promise<"move" | "back">((answer) =>
-      setQuestion({ name, preview, verb, answer }),
-    );
-    setQuestion(undefined);
+    const choice = await ask({ name, preview, verb });
     return choice === "move" ? save() : failure(t("nothingSaved"));
   }
 

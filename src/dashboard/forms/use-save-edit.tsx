@@ -1,11 +1,11 @@
 // The way in which every form saves its changes to something that already exists.
 
-import { useState } from "preact/hooks";
 import { type FieldConflict, type MergeRules, mergeEdits } from "#base/settings/three-way-merge";
 import { patchBetween, type Values, withValue } from "#base/settings/values";
 import type { WriteResult } from "../connection/requests.ts";
 import { ConflictDialog, type ConflictQuestion, type FieldTexts } from "./conflict-dialog.tsx";
 import { patchLatest } from "./patch-latest.ts";
+import { useQuestion } from "./use-question.ts";
 
 /** All values have the shape of the resource's PATCH body. An empty field is undefined. */
 interface Edit<T> extends MergeRules, FieldTexts {
@@ -22,17 +22,12 @@ interface Edit<T> extends MergeRules, FieldTexts {
  * the user's choice in `conflictDialog`, which must be rendered outside the form element.
  */
 export function useSaveEdit() {
-  const [question, setQuestion] = useState<ConflictQuestion>();
-
-  // Opens the dialog. Resolves to the fields for which the user has conceded to the other person's
-  // value, or to undefined if the user cancels.
-  const ask = async (conflicts: readonly FieldConflict[], texts: FieldTexts) => {
-    const conceded = await new Promise<readonly FieldConflict[] | undefined>((answer) =>
-      setQuestion({ conflicts, texts, answer }),
-    );
-    setQuestion(undefined);
-    return conceded;
-  };
+  // The answer lists the fields for which the user has conceded to the other person's value. It is
+  // undefined if the user cancels.
+  const { question, ask } = useQuestion<
+    Omit<ConflictQuestion, "answer">,
+    readonly FieldConflict[] | undefined
+  >();
 
   function saveEdit<T>(path: string, edit: Edit<T>): Promise<WriteResult<T>> {
     let { base, edited: mine } = edit;
@@ -41,7 +36,7 @@ export function useSaveEdit() {
     return patchLatest<T>(path, async (latest) => {
       const theirs = edit.valuesOf(latest);
       const { values, conflicts } = mergeEdits({ base, mine, theirs }, edit);
-      const conceded = conflicts.length > 0 ? await ask(conflicts, edit) : [];
+      const conceded = conflicts.length > 0 ? await ask({ conflicts, texts: edit }) : [];
       if (conceded === undefined) return undefined;
 
       // Make this version the new base, so that a further attempt only asks about newer changes.

@@ -4,6 +4,7 @@
 import { useState } from "preact/hooks";
 import { saveFile } from "../browser/save-file.ts";
 import { apiFetch, blobOf, errorText } from "../connection/requests.ts";
+import { useActionError } from "../forms/action-error.tsx";
 import { SmallButton } from "../parts/controls.tsx";
 import { useLocale, useTexts } from "../texts/locale.ts";
 
@@ -14,7 +15,7 @@ import { useLocale, useTexts } from "../texts/locale.ts";
 export function useCsvDownload() {
   const t = useTexts("common");
   const { degrees } = useLocale().settings;
-  const [error, setError] = useState("");
+  const [error, setError] = useActionError();
   const [isBusy, setBusy] = useState(false);
 
   const save = async (path: string, name: string) => {

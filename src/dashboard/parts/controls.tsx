@@ -88,15 +88,13 @@ const busyControls = new WeakSet<EventTarget>();
 
 /**
  * Returns a handler for a form's `onSubmit` or a button's `onClick`, which runs an action instead
- * of loading a new page. A double tap only runs the action once.
+ * of loading a new page. It does nothing while that action is still running.
  */
 export function submitting(action: () => unknown): (event: Event) => void {
   return async (event) => {
     event.preventDefault();
     const control = event.currentTarget;
-    // After a quick response, the second tap can hit a button that now has another action.
-    const isSecondTap = event instanceof MouseEvent && event.detail > 1;
-    if (control === null || isSecondTap || busyControls.has(control)) return;
+    if (control === null || busyControls.has(control)) return;
 
     busyControls.add(control);
     try {

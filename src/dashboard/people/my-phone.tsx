@@ -7,6 +7,7 @@ import { useShared } from "../browser/shared.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { errorText, type FailedRequest, send, type WriteResult } from "../connection/requests.ts";
 import { useHidesPeople } from "../connection/user.ts";
+import { useErrorReporter } from "../forms/action-error.tsx";
 import { Allowed } from "../forms/allowed.tsx";
 import { NAME_LENGTH_MAX } from "../forms/name-length.ts";
 import { focusOnOpen, SecondaryButton, submitting } from "../parts/controls.tsx";
@@ -45,6 +46,7 @@ export function MyPhone({ office, isWanted, close }: Props & { close(): void }) 
   const t = useTexts("people");
   const lookup = useShared(ownDevice);
   const [message, setMessage] = useState("");
+  const fail = useErrorReporter(setMessage);
   const device = lookup?.ok ? lookup.document : undefined;
 
   const tryAgain = () => {
@@ -57,7 +59,7 @@ export function MyPhone({ office, isWanted, close }: Props & { close(): void }) 
     await findOwnDevice();
     if (result.ok) setMessage(success);
     else if (result.status === CONFLICT && conflict) setMessage(conflict);
-    else setMessage(errorText(result, tCommon));
+    else fail(errorText(result, tCommon));
   };
 
   const describeFailure = (failed: FailedRequest) => {

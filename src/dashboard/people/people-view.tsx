@@ -7,6 +7,7 @@ import { useShared } from "../browser/shared.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { errorText } from "../connection/requests.ts";
 import { may, useHidesPeople, useUser } from "../connection/user.ts";
+import { useErrorReporter } from "../forms/action-error.tsx";
 import { SmallButton, submitting } from "../parts/controls.tsx";
 import { EmptyState, Loading, PageTitle } from "../parts/layout.tsx";
 import type { Column } from "../table/columns.ts";
@@ -89,9 +90,11 @@ function PeopleTable({ office, owner }: TableProps) {
   const user = useUser();
   const [outcome, setOutcome] = useState<Outcome>();
   const [personToRename, setPersonToRename] = useState<string>();
+  const fail = useErrorReporter((text) => setOutcome({ text }));
   const undo = async () => {
     const result = await outcome?.undo?.();
-    setOutcome(result?.ok === false ? { text: errorText(result, tCommon) } : undefined);
+    if (result?.ok === false) fail(errorText(result, tCommon));
+    else setOutcome(undefined);
   };
 
   const people = byBuilding(sortedPeople(office)).flatMap(([, group]) => group);

@@ -2,6 +2,7 @@
 
 import type { PersonDocument } from "#office/people/schemas";
 import { errorText, send, type WriteResult } from "../connection/requests.ts";
+import { useErrorReporter } from "../forms/action-error.tsx";
 import { FormDialog, InputField } from "../forms/forms.tsx";
 import { NAME_LENGTH_MAX } from "../forms/name-length.ts";
 import { Menu, MenuItem } from "../parts/menu.tsx";
@@ -24,12 +25,14 @@ interface MenuProps {
 export function PersonMenu({ person: { person: name }, rename, report }: MenuProps) {
   const tCommon = useTexts("common");
   const t = useTexts("people");
+  const fail = useErrorReporter((text) => report({ text }));
 
   const remove = async () => {
     if (!confirm(t("confirmRemoval", { name }))) return;
 
     const result = await send("DELETE", personPath(name));
-    report({ text: result.ok ? t("removed", { name }) : errorText(result, tCommon) });
+    if (result.ok) report({ text: t("removed", { name }) });
+    else fail(errorText(result, tCommon));
   };
   return (
     <Menu label={t("actionsFor", { name })}>

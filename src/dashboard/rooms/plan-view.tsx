@@ -14,6 +14,7 @@ import { usePicture } from "../connection/use-picture.ts";
 import { useRead } from "../connection/use-read.ts";
 import { may, useUser } from "../connection/user.ts";
 import type { Floor } from "../floors/floors.tsx";
+import { useActionError } from "../forms/action-error.tsx";
 import { findShade, sideOf, type ValueRange } from "../parts/colour-scale.ts";
 import { SmallButton } from "../parts/controls.tsx";
 import { Icon } from "../parts/icon.tsx";
@@ -92,7 +93,7 @@ function FloorPlan(props: FloorPlanProps) {
   const [wantedMode, setWantedMode] = useState<PlanMode>("view");
   const mode = mayEdit ? wantedMode : "view";
   const [ratio, setRatio] = useState(DEFAULT_RATIO);
-  const [error, setError] = useState("");
+  const [error, setError] = useActionError();
   const { moved, move, drop } = useMovedRooms(refresh, setError);
   const planElement = useRef<HTMLDivElement>(null);
   const shownPicture = plan.pictures.find((picture) => picture.floor === floor);

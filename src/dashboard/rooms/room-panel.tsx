@@ -7,6 +7,7 @@ import type { FeedCheckDocument } from "#office/calendars/schemas";
 import type { NewRoom, RoomDocument } from "#office/rooms/schemas";
 import type { LiveOffice } from "../connection/office.ts";
 import { CONFLICT, errorText, type FailedRequest, send } from "../connection/requests.ts";
+import { useActionError } from "../forms/action-error.tsx";
 import { dependentsPath } from "../forms/dependents.tsx";
 import { settingsTexts } from "../forms/settings-texts.ts";
 import { useConfirmMove } from "../forms/use-confirm-move.tsx";
@@ -58,7 +59,7 @@ export function RoomPanel({ office, room: existingRoom, close }: Props) {
   const [calendarAddress, setCalendarAddress] = useState("");
   const [isBusy, setBusy] = useState(false);
   const [status, setStatus] = useState("");
-  const [error, setError] = useState("");
+  const [error, setError] = useActionError();
 
   const { name = room ? roomText(room.room, room.name) : "" } = edited;
   const hasCalendar = room !== undefined && office.bookings.has(room.room);

@@ -16,6 +16,7 @@ import { useShared } from "../browser/shared.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { errorText, send, type WriteResult } from "../connection/requests.ts";
 import { joinReads, useRead } from "../connection/use-read.ts";
+import { useErrorReporter } from "../forms/action-error.tsx";
 import type { FormContext } from "../forms/form-context.ts";
 import type { FormSchema } from "../forms/form-schema.ts";
 import type { SettingsTexts } from "../forms/settings-texts.ts";
@@ -49,6 +50,7 @@ export function useSettings(texts: SettingsTexts, office: LiveOffice) {
   const loaded = read.data && { schema: read.data[0], stored: read.data[1] };
   const draft = useShared(settingsDraft);
   const [message, setMessage] = useState<Message | undefined>(undefined);
+  const fail = useErrorReporter((text) => setMessage({ text }));
   const [mistakes, setMistakes] = useState<FormContext["mistakes"]>(new Map());
 
   const stored = loaded?.stored.values ?? {};
@@ -70,9 +72,7 @@ export function useSettings(texts: SettingsTexts, office: LiveOffice) {
     setMistakes(
       new Map(settingErrors.map((mistake) => [mistake.place.slice(1).join("."), mistake])),
     );
-    setMessage({
-      text: settingErrors.length > 0 ? texts.t("mistakes") : errorText(result, locale.t),
-    });
+    fail(settingErrors.length > 0 ? texts.t("mistakes") : errorText(result, locale.t));
   };
 
   const save = async (patch: Values, successText: string) =>

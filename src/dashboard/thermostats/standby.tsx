@@ -1,6 +1,6 @@
 // A thermostat's standby setting, which saves energy while a room is unused during working hours.
 
-import { useState } from "preact/hooks";
+import { useLayoutEffect, useState } from "preact/hooks";
 import { differenceIn, differenceToCelsius } from "#base/language/degrees";
 import type { RoomDocument } from "#office/rooms/schemas";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
@@ -24,8 +24,9 @@ export function Standby({ room, thermostat: { standby_offset: saved } }: Props) 
   const t = useTexts("week");
   const isAdministrator = may(useUser(), "administer");
   // A draft is dropped when the saved value changes, so that the form follows later changes.
-  const [draft, setDraft] = useState<{ base: number; degC: number }>();
-  const chosen = draft?.base === saved ? draft.degC : saved;
+  const [draft, setDraft] = useState<number>();
+  useLayoutEffect(() => setDraft(undefined), [saved]);
+  const chosen = draft ?? saved;
 
   const { degrees } = settings;
   const describe = (degC: number) => {
@@ -46,7 +47,7 @@ export function Standby({ room, thermostat: { standby_offset: saved } }: Props) 
               <Select
                 options={offsets.map((degC) => [degC, describe(degC)] as const)}
                 value={chosen}
-                choose={(degC) => setDraft({ base: saved, degC })}
+                choose={setDraft}
               />
             </label>
             <p class="note">{t("standby.help")}</p>

@@ -20,6 +20,8 @@ import {
   chooseTarget,
   forgetChange,
   saveTarget,
+  shownValue,
+  type TargetChoice,
   targetChanges,
 } from "./target-changes.ts";
 
@@ -44,10 +46,9 @@ interface Props {
   /** The comfort temperature in °C. In eco or standby, the first press towards it jumps there. */
   readonly comfort?: number | undefined;
   /**
-   * The target that undoing a recent change would restore, in °C, or null if there was no target
-   * before. If this is undefined, no undo button is shown.
+   * What undoing a recent change would restore. If this is undefined, no undo button is shown.
    */
-  readonly undo?: number | null | undefined;
+  readonly undo?: TargetChoice | undefined;
   /** The `action` of the room's thermostat, such as "heating". */
   readonly action?: string | undefined;
 }
@@ -61,8 +62,9 @@ export function lastTarget({ targets, cleared }: RoomDocument): AnyTargetDocumen
 }
 
 /** Returns the `undo` property for `Target`, which is undefined unless the change was recent. */
-export function useRecentUndo(target: AnyTargetDocument | undefined): number | null | undefined {
-  const { undo, value, visitor, at = "" } = target ?? {};
+export function useRecentUndo(target: AnyTargetDocument | undefined): TargetChoice | undefined {
+  const { value, visitor, at = "" } = target ?? {};
+  const undo = target?.undo_preset ?? target?.undo;
   // `useTimedText` checks this every second, and re-renders when it changes. It only handles
   // strings.
   const isRecent = useTimedText(() => String(nodeNowMs() - Date.parse(at) < UNDO_MS)) === "true";
@@ -80,7 +82,7 @@ export function Target({ room, target, temperature, scheduled, comfort, undo, ac
   const { edited, failure, dismiss } = useTargetChange(room, stored);
   const shownC = edited ?? stored ?? scheduled;
   // After "Save as comfort temperature", the earlier target is the one that still applies.
-  const undoC = undo === (stored ?? scheduled) ? undefined : undo;
+  const restored = undo === (stored ?? scheduled) ? undefined : undo;
 
   // `steps` is 1 for "+", -1 for "−", and 0 for the button that sets a first target.
   const press = (steps: number) => {
@@ -112,7 +114,7 @@ export function Target({ room, target, temperature, scheduled, comfort, undo, ac
   const isReadOnly = user !== undefined && !may(user, "use", room);
   if (isReadOnly && shownC === undefined) return null;
 
-  const undoButton = target && undoC !== undefined && !isReadOnly && edited === undefined && (
+  const undoButton = target && restored !== undefined && !isReadOnly && edited === undefined && (
     <>
       {!isUnnamedAdministrator(target.who) && (
         <>
@@ -125,12 +127,12 @@ export function Target({ room, target, temperature, scheduled, comfort, undo, ac
         </>
       )}
       <SmallButton
-        aria-label={
-          undoC === null ? t("removeTarget") : t("undoTarget", { value: format.temperature(undoC) })
-        }
-        onClick={() => void saveTarget(room, undoC)}
+        aria-label={undoText(restored, t, format)}
+        onClick={() => saveTarget(room, restored)}
       >
-        {undoC === null ? t("undo") : t("backTo", { value: format.temperature(undoC) })}
+        {typeof restored === "number"
+          ? t("backTo", { value: format.temperature(restored) })
+          : t("undo")}
       </SmallButton>
     </>
   );
@@ -145,7 +147,7 @@ export function Target({ room, target, temperature, scheduled, comfort, undo, ac
         </>
       ) : (
         <>
-          <span class="stepper">
+          <span class="stepper" data-repeats>
             {!isReadOnly && (
               <button type="button" aria-label={t("lowerTarget")} onClick={() => press(-1)}>
                 −
@@ -163,7 +165,7 @@ export function Target({ room, target, temperature, scheduled, comfort, undo, ac
           </span>
           <span class="target-state">
             {undoButton}
-            {undoC === undefined && temperature !== undefined && (
+            {restored === undefined && temperature !== undefined && (
               <Difference temperature={temperature} target={shownC} action={action} />
             )}
           </span>
@@ -182,13 +184,13 @@ function useTargetChange(room: string, stored: number | undefined) {
   const change = useShared(targetChanges).get(room);
   const dismiss = () => change && forgetChange(room, change);
   useEffect(() => {
-    if (change?.state === "saved" && change.value === (stored ?? null)) dismiss();
+    if (change?.state === "saved" && shownValue(change) === stored) dismiss();
   }, [change, stored]);
 
   useEffect(() => addControl(room), [room]);
 
   if (change?.state === "failed") return { failure: change.failure, dismiss };
-  return { edited: change?.value ?? undefined, dismiss };
+  return { edited: shownValue(change), dismiss };
 }
 
 interface ActionsProps {
@@ -204,7 +206,9 @@ interface ActionsProps {
 /** Shows who set the target, with buttons to undo that change or to remove the target. */
 export function TargetActions({ room, target, dial }: ActionsProps) {
   const { t, format } = useLocale();
-  const { undo } = target;
+  // Only a room that still has a thermostat can return to a preset.
+  const undo = dial === undefined ? target.undo : (target.undo_preset ?? target.undo);
+  const canUndo = typeof undo === "number" || typeof undo === "string";
   const conflictNote = concurrentText(target, t, format);
   return (
     <p class="target-actions">
@@ -216,20 +220,24 @@ export function TargetActions({ room, target, dial }: ActionsProps) {
       {conflictNote !== "" && <span class="note poor">{conflictNote}</span>}
       {may(useUser(), "use", room) && (
         <>
-          {typeof undo === "number" && undo !== (dial ?? target.value) && (
-            <SmallButton onClick={() => void saveTarget(room, undo)}>
-              {t("undoTarget", { value: format.temperature(undo) })}
+          {canUndo && undo !== (dial ?? target.value) && (
+            <SmallButton onClick={() => saveTarget(room, undo)}>
+              {undoText(undo, t, format)}
             </SmallButton>
           )}
           {target.value !== null && !dial && (
-            <SmallButton onClick={() => void saveTarget(room, null)}>
-              {t("removeTarget")}
-            </SmallButton>
+            <SmallButton onClick={() => saveTarget(room, null)}>{t("removeTarget")}</SmallButton>
           )}
         </>
       )}
     </p>
   );
+}
+
+function undoText(undo: TargetChoice, t: TFunction<"common">, format: LocaleFormat): string {
+  if (undo === null) return t("removeTarget");
+  if (typeof undo === "string") return t(`undoPreset.${undo}`);
+  return t("undoTarget", { value: format.temperature(undo) });
 }
 
 interface DifferenceProps extends Pick<Props, "action"> {

@@ -6,7 +6,7 @@
 // it moves part of the way towards `eco`, because the room is unused during working hours.
 
 import "./thermostat.css";
-import { useRef, useState } from "preact/hooks";
+import { useRef } from "preact/hooks";
 import type { RoomDocument } from "#office/rooms/schemas";
 import type { ThermostatDocument, ThermostatUpdate } from "#office/thermostats/schemas";
 import { explainThermostat } from "#office/thermostats/shared/explanation";
@@ -17,13 +17,14 @@ import type { LiveOffice } from "../connection/office.ts";
 import { errorText, send } from "../connection/requests.ts";
 import { may, useUser } from "../connection/user.ts";
 import { nextChangeText, reasonOf } from "../control/actuators.tsx";
+import { useActionError } from "../forms/action-error.tsx";
 import { HowToGetPermission, SignInNote } from "../forms/allowed.tsx";
 import { CardError, Segmented, submitting } from "../parts/controls.tsx";
 import { Menu, MenuItem } from "../parts/menu.tsx";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { ThermostatBadge } from "./badge.tsx";
 import { lastTarget, Target, TargetActions } from "./target.tsx";
-import { finishTarget, targetChanges } from "./target-changes.ts";
+import { finishTarget, shownValue, targetChanges } from "./target-changes.ts";
 
 interface Props {
   readonly office: LiveOffice;
@@ -35,7 +36,7 @@ export function Thermostat({ office, room, thermostat }: Props) {
   const locale = useLocale();
   const { t: tCommon, format } = locale;
   const t = useTexts("week");
-  const [error, setError] = useState("");
+  const [error, setError] = useActionError();
   const explanation = useRef<HTMLParagraphElement>(null);
   const { room: key, mode, modes, state, preset, target, eco } = thermostat;
 
@@ -54,7 +55,7 @@ export function Thermostat({ office, room, thermostat }: Props) {
   const todaysTarget = typeof latestTarget?.value === "number" ? latestTarget.value : null;
   // The control shows a new target before the live data does.
   const change = useShared(targetChanges).get(key);
-  const chosenTarget = change?.state === "failed" ? undefined : change?.value;
+  const chosenTarget = shownValue(change);
   const isTargetUnused = mode === "off" && todaysTarget !== null;
   // Someone has chosen a target, or the comfort or eco preset, for the rest of today.
   const isOffSchedule = todaysTarget !== null || state === "today";

@@ -9,6 +9,7 @@ import type { LiveOffice } from "../connection/office.ts";
 import { ReadStatus } from "../connection/read-status.tsx";
 import { errorText, send } from "../connection/requests.ts";
 import type { Read } from "../connection/use-read.ts";
+import { useActionError } from "../forms/action-error.tsx";
 import { Allowed } from "../forms/allowed.tsx";
 import { Folded } from "../parts/controls.tsx";
 import { HelpLink } from "../parts/help-link.tsx";
@@ -56,7 +57,7 @@ function Automatic({ isOn, refresh }: { readonly isOn: boolean; refresh(): Promi
   const t = useTexts("updates");
   // Show the requested value until the Pi has responded, so that the checkbox doesn't jump back.
   const [desired, setDesired] = useState<boolean>();
-  const [error, setError] = useState("");
+  const [error, setError] = useActionError();
 
   const toggle = async () => {
     const next = !(desired ?? isOn);

@@ -44,7 +44,7 @@ export class MqttVisitor {
     if (!checked.ok) return checked;
 
     const { targets } = this.context.use(roomsFeature);
-    const before = targets.valueForUndo(room, "temperature", undefined);
+    const before = targets.chosenValue(room, "temperature");
     const changes: Change[] = [];
     if (mode) changes.push(thermostatTable.change({ room, field: "mode" }, mode));
     if (preset)

@@ -89,9 +89,8 @@ export const targetOperations: readonly Operation<{ rooms: RoomOverview }>[] = [
       const { targets } = context.use(roomsFeature);
       const room = knownRoom(roomName, rooms);
 
-      // With no author, `valueForUndo` simply returns the target that someone has set. If that is
-      // null, there is nothing to clear.
-      const undoValue = targets.valueForUndo(room, kind, undefined);
+      // If nobody has set a target, there is nothing to clear.
+      const undoValue = targets.chosenValue(room, kind);
 
       // Setting a target to null clears it.
       if (undoValue !== null) await caller.change([targetChange(room, kind, null, undoValue)]);

@@ -4,6 +4,7 @@ import { base64urlnopad } from "@scure/base";
 import type { Change } from "#base/change";
 import type { Kind } from "#base/readings/kind";
 import { nameOfRoomKey } from "#base/text/room-name";
+import type { Preset } from "#config/shared/thermostat-modes";
 import type { PlanPicture, RoomDocument } from "./schemas.ts";
 import { PART_BYTES_MAX, PICTURES_MAX } from "./shared/plan-limits.ts";
 import { picturePartTable, pictureTable, roomTable, targetTable } from "./tables.ts";
@@ -13,8 +14,8 @@ import type { KnownRoom, RoomDetails } from "./views.ts";
 type TargetValue = number | boolean | null;
 
 /**
- * Returns a change that sets or clears a target. `before` is the target that an undo restores, and
- * `current` is the target that the room has now.
+ * Returns a change that sets or clears a target. `before` is the target or preset that an undo
+ * restores, and `current` is the target that the room has now.
  *
  * If someone quickly steps from 20 to 21 and then 22, the last change has `before` 20 and `current`
  * 21. If the room was just following its comfort temperature, `before` is null.
@@ -23,17 +24,25 @@ export function targetChange(
   room: string,
   kind: Kind,
   value: TargetValue,
-  before: TargetValue,
+  before: TargetValue | Preset,
   current?: TargetValue,
 ): Change {
-  const stored = (wanted: TargetValue) => (wanted === null ? null : Number(wanted));
-
   // `from` tells the audit log which target the author saw, if that differs from `before`.
   const from = typeof current === "number" && current !== before && { from: current };
   return targetTable.change(
     { room, kind },
-    { value: stored(value), before: stored(before), ...from },
+    { value: toStored(value), ...undoFields(before), ...from },
   );
+}
+
+/** Returns the fields of a stored target that say what an undo restores. */
+export function undoFields(before: TargetValue | Preset) {
+  if (typeof before === "string") return { before: null, before_preset: before };
+  return { before: toStored(before) };
+}
+
+function toStored(value: TargetValue): number | null {
+  return value === null ? null : Number(value);
 }
 
 /** Returns a change to a room's settings. An omitted field keeps its value, and "" clears it. */

@@ -31,7 +31,8 @@ const targetSchema = (kind: Kind) => {
   const value = v.nullable(v.pipe(v.number(), v.minValue(min, message), v.maxValue(max, message)));
   const preset = v.optional(v.picklist(PRESETS));
   const after = v.optional(value);
-  return v.object({ value, before: value, from: v.optional(v.number()), preset, after });
+  const from = v.optional(v.number());
+  return v.object({ value, before: value, before_preset: preset, from, preset, after });
 };
 type StoredTarget = v.InferOutput<ReturnType<typeof targetSchema>>;
 const TARGET_SCHEMAS = Object.fromEntries(
@@ -43,6 +44,7 @@ const TARGET_SCHEMAS = Object.fromEntries(
  * - `value` is the target, or null for none. Clearing a target writes a row too, so that the change
  *   has an author and can be undone.
  * - `before` is the value that undoing the change restores.
+ * - `before_preset` is the preset that undoing the change restores, if one applied instead.
  * - `preset` is a preset of the room's thermostat, which is used instead of a temperature.
  * - `from` is the target that the author saw, for the audit log.
  * - `after` is the target that returns at midnight. Only a visitor's change has it.

@@ -59,9 +59,7 @@ export const thermostatOperations: readonly Operation<Thermostats>[] = [
 
       // The current target, or null. A change that ends it stores this value, so that it can be
       // undone.
-      const todaysTarget = context
-        .use(roomsFeature)
-        .targets.valueForUndo(room, "temperature", undefined);
+      const todaysTarget = context.use(roomsFeature).targets.chosenValue(room, "temperature");
 
       const changes: Change[] = [];
       const setField = (field: Field, value: ThermostatValue | undefined) =>

@@ -118,7 +118,7 @@ export class Thermostats {
     if (!result.ok || preset === undefined) return result;
 
     // A preset is stored as a target without a temperature. "schedule" simply clears the target.
-    const before = context.use(roomsFeature).targets.valueForUndo(room, "temperature", undefined);
+    const before = context.use(roomsFeature).targets.chosenValue(room, "temperature");
     const value = { value: null, before, preset: preset === "schedule" ? undefined : preset };
     return targetTable.set(context, { room, kind: "temperature" }, value, author);
   }

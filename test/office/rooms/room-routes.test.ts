@@ -100,3 +100,26 @@ test("a room has its own working hours until they are set to null", async (conte
   await assert.rejects(patch({ hours: { saturday: "soon" } }), { status: 400 });
   assert.deepEqual((await patch({ hours: null })).hours, ofOffice);
 });
+
+const DRAWING = `<?xml version="1.0" encoding="UTF-8"?>
+<!-- A comment can contain <tags> and isn't markup. -->
+<!DOCTYPE svg PUBLIC "-//W3C//DTD SVG 1.1//EN" "svg11.dtd" [ <!ENTITY wall "<g/>"> ]>
+<svg xmlns="http://www.w3.org/2000/svg" viewBox='0 0 9 9'>
+  <style><![CDATA[ g > text { fill: grey } /* < */ ]]></style>
+  <g id="a>b"><rect width="1" height="1" /><text>Café's &amp; "bar"</text ></g>
+</svg>`;
+
+test("an SVG that is cut off or isn't one doesn't replace a floor's picture", async (context) => {
+  const pi = await labPi(context);
+  const upload = (bytes: Buffer) =>
+    pi.call("POST /v1/plan/pictures", { ...picture("2", bytes), type: "image/svg+xml" });
+
+  await upload(Buffer.from(`\ufeff${DRAWING}`, "utf16le"));
+  const stored = await upload(Buffer.from(`\ufeff${DRAWING}\r\n`));
+
+  const beginnings = Array.from(DRAWING, (_, length) => DRAWING.slice(0, length));
+  for (const text of [...beginnings, "<html></html>", "<svg><g></svg></g>", "<svg/><svg/>"]) {
+    await assert.rejects(upload(Buffer.from(text)), { status: 422 }, text);
+  }
+  assert.deepEqual(await pi.call("GET /v1/plan"), { pictures: [stored], places: {} });
+});

@@ -19,6 +19,7 @@ import { floorKey } from "../shared/floor-key.ts";
 import { PICTURE_BYTES_MAX, PICTURES_MAX } from "../shared/plan-limits.ts";
 import { picturePartTable, pictureTable, placeTable } from "../tables.ts";
 import { pictureBytes, planPictures } from "./pictures.ts";
+import { isWholeSvg } from "./whole-svg.ts";
 
 /** This content security policy stops an SVG picture from running scripts or loading anything. */
 const PICTURE_POLICY = "default-src 'none'; style-src 'unsafe-inline'; sandbox";
@@ -59,11 +60,15 @@ export const planOperations: readonly Operation<Rooms>[] = [
     answers: {
       201: "The new picture.",
       409: "The office already has the maximum number of floor plan pictures.",
-      422: "The picture is empty, too large, or not valid base64.",
+      422: "The picture is empty, too large, not valid base64, or an incomplete SVG file.",
     },
     run: async ({ body: { floor, type, data }, caller, context }, rooms) => {
       const { replica, random } = context;
       const bytes = decodePicture(data);
+      if (type === "image/svg+xml" && !isWholeSvg(bytes)) {
+        throw new Refused(422, refusal("picture-damaged"));
+      }
+
       const slot = choosePictureSlot(planPictures(replica), floor, rooms.known().map(floorKey));
       if (slot === undefined) {
         throw new Refused(409, refusal("too-many-pictures", { max: PICTURES_MAX }));

@@ -46,6 +46,7 @@ const viewConverter = ofTables([nodeTable, phoneTable], (replica) =>
       comfort: false,
       preset: row.value.preset,
       undo: toValue(row.value.before),
+      ...(row.value.before_preset && { undo_preset: row.value.before_preset }),
       at: instant(row.wallMs),
       concurrent: row.concurrent.map((other) => ({
         value: toValue(other.value?.value),

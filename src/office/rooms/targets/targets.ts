@@ -5,10 +5,12 @@ import { type Kind, symbolOf } from "#base/readings/kind";
 import { err, ok, type Result } from "#base/result";
 import type { WriteRefusal } from "#base/service";
 import { MINUTE_MS } from "#base/time/time";
+import type { Preset } from "#config/shared/thermostat-modes";
 import type { Author } from "#feature/author";
 import type { FeatureContext } from "#feature/feature";
 import type { OfficeTime } from "../../nodes/office-clock.ts";
 import { isVisitorTarget, VISITOR_TARGETS } from "../../settings/shared/visitor-targets.ts";
+import { undoFields } from "../changes.ts";
 import { targetTable } from "../tables.ts";
 import type { AnyTargetView, TargetView } from "../views.ts";
 import { comfortTargets } from "./comfort-targets.ts";
@@ -64,33 +66,43 @@ export class Targets {
     if (!allowed.ok) return allowed;
 
     const before = this.valueForUndo(room, kind, value === null ? undefined : author.name);
-    return targetTable.set(this.context, { room, kind }, { value, before }, author);
+    return targetTable.set(this.context, { room, kind }, { value, ...undoFields(before) }, author);
   }
 
   /**
-   * Returns the target that undoing a new change should restore, or null for no target. If the same
-   * `author` goes from 20 to 21 and then to 22 within a few minutes, undoing restores 20. Pass no
-   * author for a change that should be undone on its own.
+   * Returns the target or preset that undoing a new change should restore, or null for neither. If
+   * the same `author` goes from 20 to 21 and then to 22 within a few minutes, undoing restores 20.
+   * Pass no author for a change that should be undone on its own.
    */
-  valueForUndo(room: string, kind: Kind, author: string | undefined): number | null {
-    const { mesh, replica, clock } = this.context;
-    // First merge any writes from this Pi's previous run that only other Pis still had, because
-    // they may include this target.
-    mesh.mergeFormerIncarnation();
+  valueForUndo(room: string, kind: Kind, author: string | undefined): number | Preset | null {
+    const { replica, clock } = this.context;
+    const current = this.chosenValue(room, kind);
 
     const row = targetTable.row(replica, { room, kind });
     const heardMs = row && replica.get(row.by, targetTable.entryKey(row.key))?.heardMs;
     const isRecent = clock.monotonicMs() - (heardMs ?? -Infinity) < UNDO_TOGETHER_MS;
     const isSameAuthor = author !== undefined && row?.author?.name === author;
 
-    // The comfort temperature only stands in for a missing target, so it is restored by clearing
-    // the target.
-    const target = this.get(room, kind);
-    const current = target?.comfort ? null : target?.value;
     // A series of changes ends with its target, for example when someone resumes the schedule.
-    const stillApplies = Number(current ?? Number.NaN) === row?.value.value;
-    const wanted = isSameAuthor && isRecent && stillApplies ? row.value.before : current;
-    return wanted === undefined || wanted === null ? null : Number(wanted);
+    const stillApplies = current !== null && current === row?.value.value;
+    if (isSameAuthor && isRecent && stillApplies)
+      return row.value.before_preset ?? row.value.before;
+
+    const today = kind === "temperature" ? this.choices.todayOf(room) : undefined;
+    return typeof today === "string" ? today : current;
+  }
+
+  /**
+   * Returns the target that someone has set, or null. The comfort temperature doesn't count, because
+   * it only stands in for a missing target.
+   */
+  chosenValue(room: string, kind: Kind): number | null {
+    // First merge any writes from this Pi's previous run that only other Pis still had, because
+    // they may include this target.
+    this.context.mesh.mergeFormerIncarnation();
+
+    const target = this.get(room, kind);
+    return target === undefined || target.comfort ? null : Number(target.value);
   }
 }
 
