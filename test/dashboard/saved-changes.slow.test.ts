@@ -165,6 +165,22 @@ async function followEdits({ pi, profile }: Lab): Promise<void> {
   const alerts = page.locator(".critical-alerts");
   await pi.send("POST", "/v1/readings", { sensor: "Desk", leak: true });
   await waitForText(alerts, /water leak.*hasn't been resolved/);
+
+  // A floor's report follows too, and so does a report that already has an unresolved alert.
+  await pi.send("POST", "/v1/rooms", { name: "Cellar", floor: "0" });
+  await pi.send("POST", "/v1/devices", { platform: "push", name: "Drain", room: "cellar" });
+  const floorPage = await profile.newPage();
+  await floorPage.goto(`${pi.api}/#/report/this-week/0`);
+  await floorPage.getByRole("button", { name: "Print" }).waitFor();
+  for (const [leak, text] of [
+    [true, /Cellar.*hasn't been resolved/],
+    [false, /Cellar.*lasted/],
+  ] as const) {
+    await pi.send("POST", "/v1/readings", { sensor: "Drain", leak });
+    for (const tab of [page, floorPage])
+      await waitForText(tab.locator(".critical-alerts li"), text);
+  }
+  await floorPage.close();
   await page.close();
 }
 

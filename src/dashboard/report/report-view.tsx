@@ -8,13 +8,14 @@ import { limitSentences } from "#office/report/shared/limits";
 import "./report.css";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import type { Formats } from "#base/language/formats";
+import type { Problem } from "#base/problems/problem";
 import type { CalendarPeriod } from "#base/time/period";
 import { localDate } from "#base/time/week";
 import type { ReportDocument } from "#office/report/schemas";
 import { alertSentences } from "#office/report/shared/alert-sentences";
 import { figureSentences } from "#office/report/shared/findings";
 import { parseReportPeriod } from "#office/report/shared/period";
-import { floorsCalled } from "#office/rooms/shared/floor-key";
+import { floorKey, floorsCalled } from "#office/rooms/shared/floor-key";
 import { nodeNowMs } from "../browser/node-clock.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { ReadFailure } from "../connection/read-status.tsx";
@@ -30,6 +31,7 @@ import { useProblems } from "../problems/reader-problems.ts";
 import { isCritical } from "../problems/room-look.ts";
 import { roomText } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
+import { isBehind } from "./alert-lag.ts";
 import { Figures, type FiguresProps } from "./figures.tsx";
 import { FINDING_ORDERS, RoomsLink } from "./room-order.tsx";
 
@@ -60,11 +62,15 @@ export function ReportView({ office, period, floor }: Props) {
 
   const [defaultPeriod, setDefaultPeriod] = useState("last-week");
   const query = new URLSearchParams({ period: period || defaultPeriod, ...(floor && { floor }) });
-  const critical = useProblems().all.filter(isCritical);
+  const rooms = [...office.rooms.values()];
+  const floorKeys = floorsCalled(floor, rooms);
+  const isInPlace = ({ room }: Problem) =>
+    floor === "" || floorKeys.includes(floorKey(office.rooms.get(room) ?? {}));
+  const critical = useProblems().all.filter(isCritical).filter(isInPlace);
   const read = useRead<ReportDocument>(`/v1/report?${query}`, {
     everyMs: (latest) => {
       if (latest.progress !== null) return POLL_MS;
-      return isBehind(latest, floor, critical) ? ALERTS_POLL_MS : undefined;
+      return isBehind(latest, critical, nodeNowMs()) ? ALERTS_POLL_MS : undefined;
     },
   });
   const report = read.data;
@@ -106,10 +112,8 @@ export function ReportView({ office, period, floor }: Props) {
     return [...listed].sort(([left], [right]) => right.localeCompare(left));
   }, [newest?.name, shownPeriod?.name, since, formats]);
 
-  const rooms = [...office.rooms.values()];
   const floors = floorsOf(rooms, t).filter(({ key }) => key !== "");
   // A floor such as "2" can match in several buildings. It only gets a title if it matches once.
-  const floorKeys = floorsCalled(floor, rooms);
   const shownFloor = floors.find(({ key }) => floorKeys.length === 1 && key === floorKeys[0]);
 
   const open = (next: string, nextFloor = floor) => {
@@ -184,12 +188,6 @@ export function ReportView({ office, period, floor }: Props) {
       {body}
     </article>
   );
-}
-
-/** Whether a critical alert has begun or ended that a report doesn't show yet. */
-function isBehind(report: ReportDocument, floor: string, live: readonly unknown[]): boolean {
-  if (report.alerts?.some(({ resolved_at }) => resolved_at === null)) return live.length === 0;
-  return live.length > 0 && floor === "" && Date.parse(report.to) > nodeNowMs();
 }
 
 function Contents({ report, presentRooms }: FiguresProps) {
