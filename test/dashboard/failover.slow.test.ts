@@ -79,13 +79,16 @@ test("removing a stolen Pi also revokes all open join codes and the ticked accou
   await page.getByText("1 of 2 Pis online").waitFor({ state: "attached" });
 
   await page.evaluate("location.hash = '#/pis/hall'");
-  await page.route("**/v1/full-access?*", (route) => route.abort());
+  await page.route("**/v1/full-access?*", async (route) =>
+    (await page.evaluate("window.hasRetried")) ? route.continue() : route.abort(),
+  );
   await page.getByRole("button", { name: "Remove or replace" }).click();
   const dialog = page.getByRole("dialog");
   await dialog.getByText("Yes", { exact: true }).click();
   await dialog.getByRole("alert").waitFor();
 
-  await page.unroute("**/v1/full-access?*");
+  // The page also reloads by itself, which would remove the button if that succeeded first.
+  await page.evaluate(`addEventListener("click", () => { window.hasRetried = true; }, true)`);
   await dialog.getByRole("button", { name: "Try again" }).click();
   for (const name of [/^Mallory/, /^Backdoor/]) {
     await dialog.getByRole("checkbox", { name }).check();
