@@ -8,7 +8,6 @@ import { selectRooms } from "#feature/place-filter";
 import { alertsFeature } from "../alerts/feature.ts";
 import { type Episode, findCompleteSinceMs } from "../alerts/history/episodes.ts";
 import { isShownTo } from "../alerts/visibility.ts";
-import { roomsFeature } from "../rooms/feature.ts";
 import type { ReportDocument } from "./schemas.ts";
 
 /** Returns the report with the critical alerts that fired in its place and its period. */
@@ -25,9 +24,7 @@ export function addAlerts(
     (selected === undefined || selected.has(alert.room)) &&
     isShownTo(reader, alert);
 
-  // The report itself only lists the rooms that have readings in its period.
-  const rooms = [...context.use(roomsFeature).known(), ...report.rooms];
-  const names = new Map(rooms.map(({ room, name }) => [room, name]));
+  const names = new Map(report.rooms.map(({ room, name }) => [room, name]));
   const alerts = context
     .use(alertsFeature)
     .listEpisodes()

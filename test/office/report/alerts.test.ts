@@ -53,13 +53,6 @@ test("a leak comes first in the report of its room and its week, and in the week
   }
 });
 
-test("an alert has its room's current name, even if the room has no figures", async (context) => {
-  const { pi, reportOn, setLeak } = await startOffice(context);
-  await setLeak(1);
-  await pi.call("PATCH /v1/rooms/lab", { name: "Workshop" });
-  assert.equal((await reportOn("period=this-week")).alerts?.[0]?.subject.name, "Workshop");
-});
-
 test("a report says so if alerts of its period may have been dropped", async (context) => {
   const { office, reportOn, setLeak } = await startOffice(context);
   for (let count = 0; count <= EPISODES_PER_ALERT_MAX; count++) {
