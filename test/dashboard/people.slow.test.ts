@@ -92,9 +92,12 @@ test("a phone can be registered, keeps its name when its MAC address changes, an
   await page.getByText("Done.").waitFor();
   assert.equal(registered().length, 3);
 
+  // An open page renews its cookie, so leave the page before changing to a device without one.
+  const address = page.url();
+  await page.goto("about:blank");
   browseAs(privateMacOf(4));
   await page.context().clearCookies();
-  await page.reload();
+  await page.goto(address);
   await offer.click();
   await page.locator("#my-name").fill("ana");
   await page.getByLabel("Code").fill(code);
