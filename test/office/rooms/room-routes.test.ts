@@ -123,3 +123,25 @@ test("an SVG that is cut off or isn't one doesn't replace a floor's picture", as
   }
   assert.deepEqual(await pi.call("GET /v1/plan"), { pictures: [stored], places: {} });
 });
+
+test("an SVG may have entities and any usual encoding, but not endless nesting", async (context) => {
+  const pi = await labPi(context);
+  const upload = (bytes: Buffer) =>
+    pi.call("POST /v1/plan/pictures", { ...picture("2", bytes), type: "image/svg+xml" });
+  const encodedAs = (name: string) => DRAWING.replace("UTF-8", name);
+
+  await upload(Buffer.from(`\ufeff${encodedAs("UTF-16")}`, "utf16le").swap16());
+  await upload(Buffer.from(encodedAs("ISO-8859-1"), "latin1"));
+  for (const text of [
+    '<!DOCTYPE svg [\n<!ENTITY ns_ai "urn:ai">\n]><svg xmlns:i="&ns_ai;" i:viewOrigin="0 0"/>',
+    '<svg:svg xmlns:svg="http://www.w3.org/2000/svg"><sodipodi:namedview/></svg:svg>',
+    '<svg content="&lt;mxfile&gt;&#10;"><foreignObject><div>Lab<br/></div></foreignObject></svg>',
+    `<svg>${"<g/>".repeat(11_000)}</svg>`,
+  ]) {
+    await upload(Buffer.from(text));
+  }
+
+  for (const text of ["<g>".repeat(15_000), "<svg width=1/>", "<svg>R & D</svg>"]) {
+    await assert.rejects(upload(Buffer.from(text)), { status: 422 });
+  }
+});

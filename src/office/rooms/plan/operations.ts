@@ -19,7 +19,6 @@ import { floorKey } from "../shared/floor-key.ts";
 import { PICTURE_BYTES_MAX, PICTURES_MAX } from "../shared/plan-limits.ts";
 import { picturePartTable, pictureTable, placeTable } from "../tables.ts";
 import { pictureBytes, planPictures } from "./pictures.ts";
-import { isWholeSvg } from "./whole-svg.ts";
 
 /** This content security policy stops an SVG picture from running scripts or loading anything. */
 const PICTURE_POLICY = "default-src 'none'; style-src 'unsafe-inline'; sandbox";
@@ -65,8 +64,9 @@ export const planOperations: readonly Operation<Rooms>[] = [
     run: async ({ body: { floor, type, data }, caller, context }, rooms) => {
       const { replica, random } = context;
       const bytes = decodePicture(data);
-      if (type === "image/svg+xml" && !isWholeSvg(bytes)) {
-        throw new Refused(422, refusal("picture-damaged"));
+      if (type === "image/svg+xml") {
+        const { isWholeSvg } = await import("./whole-svg.ts");
+        if (!isWholeSvg(bytes)) throw new Refused(422, refusal("picture-damaged"));
       }
 
       const slot = choosePictureSlot(planPictures(replica), floor, rooms.known().map(floorKey));

@@ -1,35 +1,19 @@
-// Recognises an SVG file that was cut off or isn't an SVG at all, which browsers can't draw. This
-// only checks how the elements nest, so an error inside a tag goes unnoticed.
+// Recognises an SVG file that is damaged or isn't an SVG at all, which browsers can't draw.
+// Load this file with `import()`, because a Pi only needs its packages during an upload.
 
-/** The parts of an XML file that open or close no element. */
-const OTHER_PARTS = [
-  /[^<]+/,
-  /<!--.*?-->/,
-  /<!\[CDATA\[.*?\]\]>/,
-  /<\?.*?\?>/,
-  // A document type ends here at the first of the declarations that it contains.
-  /<![A-Z](?:"[^"]*"|'[^']*'|[^"'<>])*>?/,
-];
-const TAG = /<(?<slash>\/?)(?<name>[^\s!?/<>"']+)(?=[\s/>])(?:"[^"]*"|'[^']*'|[^"'<>])*>/;
-const PARTS = new RegExp([...OTHER_PARTS, TAG].map(({ source }) => source).join("|"), "gsy");
+import { legacyHookDecode } from "@exodus/bytes/encoding-lite.js";
+import { parseXml } from "@rgrove/parse-xml";
 
 export function isWholeSvg(bytes: Uint8Array): boolean {
-  // Only ASCII characters matter here. Without its zero bytes, UTF-16 has them in the same form.
-  const text = Buffer.from(bytes.filter(Boolean)).toString("latin1");
-  const open: string[] = [];
-  const roots: string[] = [];
-  let readLength = 0;
-
-  for (const { 0: part, groups: { slash, name } = {} } of text.matchAll(PARTS)) {
-    readLength += part.length;
-    if (name === undefined) continue;
-
-    if (slash) {
-      if (open.pop() !== name) return false;
-      continue;
-    }
-    if (open.length === 0) roots.push(name);
-    if (!part.endsWith("/>")) open.push(name);
+  // A file without a byte order mark is read as UTF-8. Accented letters in Latin-1 then become
+  // replacement characters, which XML allows wherever it allows letters.
+  const text = legacyHookDecode(bytes);
+  try {
+    // Illustrator declares its own entities in the DOCTYPE, which the parser skips.
+    const { root } = parseXml(text, { ignoreUndefinedEntities: true });
+    return root?.name.split(":").at(-1) === "svg";
+  } catch {
+    // The parser also throws if the elements are nested too deeply for the call stack.
+    return false;
   }
-  return readLength === text.length && open.length === 0 && /^([\w-]+:)?svg$/.test(roots.join());
 }
