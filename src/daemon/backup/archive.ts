@@ -4,7 +4,7 @@
 // and their checksums. It isn't compressed, so it can never unpack to more than its own size.
 
 import { createHash } from "node:crypto";
-import { openSync, readSync, statSync, writeFileSync } from "node:fs";
+import { fstatSync, openSync, readSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type EntryData, Header, type ParseEvent, Parser } from "tar";
 import * as v from "valibot";
@@ -197,12 +197,17 @@ function eachEntry(file: number, createReader: (entry: EntryData) => EntryReader
 
     parser.push(chunk.subarray(0, length));
     for (let event = nextEvent(parser); event !== undefined; event = nextEvent(parser)) {
-      if (event.type === "end") return;
+      if (event.type === "end") return checkEnd(file, parser.position);
       if (event.type === "entry") reader = createReader(event.entry);
       else if (event.type === "body") reader?.write(event.data);
       else reader?.end();
     }
   }
+}
+
+/** The parser is content with the first of the two empty blocks that follow the last entry. */
+function checkEnd(file: number, entriesBytes: number): void {
+  if (fstatSync(file).size < entriesBytes + END_BYTES) throw new Error("the file is incomplete");
 }
 
 function nextEvent(parser: Parser): ParseEvent | undefined {

@@ -2,7 +2,7 @@
 // minute, but reading every minute of a month would be slow. So we only examine the minutes where
 // they matter:
 // - at both ends of the period, which can lie within a step
-// - where a step's mean isn't exact, see `ChartSteps.findInexactSteps`
+// - where a step's mean isn't exact, see `ChartSteps.findInexactSteps` and `findWeightyGaps`
 // - where the lowest or the highest value may be. The peaks of two sensors need not coincide, so a
 //   step's peak is only a bound, and it doesn't have a time either.
 
@@ -66,6 +66,7 @@ class StepSummary {
     const inexact = new Set(steps.findInexactSteps());
     if (startOfStep(steps.axis, firstStep) < span[0]) inexact.add(firstStep);
     if (startOfStep(steps.axis, lastStep + 1) > span[1]) inexact.add(lastStep);
+    for (const step of this.findWeightyGaps()) inexact.add(step);
 
     for (const from of [...inexact].sort((left, right) => left - right)) {
       if (!this.rest.coveredMs[from]) continue;
@@ -104,6 +105,18 @@ class StepSummary {
     const first = coveredMs.findIndex((lengthMs) => lengthMs > 0);
     if (first !== -1) total.atMs = Math.min(total.atMs, startOfStep(this.steps.axis, first));
     return total;
+  }
+
+  /**
+   * Returns the steps that have a gap, unless the period has over a day of readings. An export
+   * counts the minutes beside a gap in full, which shows in a mean of so few minutes.
+   */
+  private findWeightyGaps(): readonly number[] {
+    const { coveredMs } = this.rest;
+    if (coveredMs.reduce((total, lengthMs) => total + lengthMs, 0) > DAY_MS) return [];
+
+    const { stepMs } = this.steps.axis;
+    return [...coveredMs.keys()].filter((step) => (coveredMs[step] || stepMs) < stepMs);
   }
 
   private findExtreme(peak: Peak): number | undefined {
