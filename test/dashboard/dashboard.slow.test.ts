@@ -233,7 +233,7 @@ test("the page answers questions and shows the info alerts of a room", {
   await stop();
   await box.fill("hum");
   await box.press("Enter");
-  await page.getByText("The Pi isn't responding.").waitFor();
+  await page.getByText("The Pi didn't respond").waitFor();
   assert.deepEqual(problems, []);
 });
 

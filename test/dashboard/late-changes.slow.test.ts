@@ -27,6 +27,8 @@ test("changes survive a slow network and a hurried user", { skip }, async (conte
   await check("a second target doesn't overtake the first", raiseTwice);
   await check("undo returns to the preset", undoToEco);
   await check("the standby form follows a return to its earlier value", followStandby);
+  await check("a form no longer says Saved after someone else's change", overwriteSaved);
+  await check("a typed command's failure is shown after the search has closed", failCommand);
   await check("a failure is shown after its control is gone", failLate);
   await check("a second tap doesn't hit what has replaced the button", tapTwice);
   await check("a form is only submitted once", submitTwice);
@@ -90,9 +92,39 @@ async function followStandby({ pi }: Lab, page: Page): Promise<void> {
   await offset.selectOption("3");
   await page.getByRole("button", { name: "Save", exact: true }).click();
   await page.getByText("Standby has no effect").waitFor();
+  await page.getByText("Saved.").waitFor();
 
   await pi.send("PATCH", THERMOSTAT, { standby_offset: 0 });
   await until("the form shows the stored value", async () => (await offset.inputValue()) === "0");
+  assert.equal(await page.getByText("Saved.").count(), 0);
+}
+
+async function overwriteSaved({ pi }: Lab, page: Page): Promise<void> {
+  const saveAndOverwrite = async (path: string, patch: object) => {
+    await page.getByRole("button", { name: "Save", exact: true }).click();
+    await page.getByText("Saved.").waitFor();
+    await pi.send("PATCH", path, patch);
+    await page.getByText("Saved.").waitFor({ state: "detached" });
+  };
+
+  await page.getByText("Change this room's hours").click();
+  await saveAndOverwrite(THERMOSTAT, { hours: { saturday: "10:00-12:00" } });
+
+  await page.evaluate(`location.hash = "#/settings/general"`);
+  await page.getByLabel("Time zone", { exact: true }).selectOption("America/New_York");
+  await saveAndOverwrite("/v1/settings", { office: { time_zone: "Europe/Lisbon" } });
+}
+
+async function failCommand(_: Lab, page: Page): Promise<void> {
+  const release = await holdRequest(page, "PUT", "/v1/targets/studio/temperature");
+  await page.locator("#search").click();
+  await page.getByRole("dialog").getByRole("combobox").fill("set the studio to 19");
+  await page.getByRole("button", { name: "Ask", exact: true }).click();
+  await page.getByRole("button", { name: "Set the target in Studio" }).click();
+  await page.keyboard.press("Escape");
+  await page.locator(".search-panel").waitFor({ state: "detached" });
+  await release("abort");
+  await page.getByRole("alert").filter({ hasText: "didn't respond" }).waitFor();
 }
 
 async function failLate({ pi }: Lab, page: Page): Promise<void> {
@@ -106,7 +138,7 @@ async function failLate({ pi }: Lab, page: Page): Promise<void> {
   await page.locator(".thermostat .segmented").getByText("Off").click();
   await leaveRoom(page);
   await releaseMode("abort");
-  await dismiss(/isn't responding/);
+  await dismiss(/didn't respond/);
 
   // Nobody is there to answer the question about a conflicting edit.
   await page.goBack();
@@ -125,7 +157,7 @@ async function failLate({ pi }: Lab, page: Page): Promise<void> {
   await page.keyboard.press("Escape");
   await page.locator("dialog").waitFor({ state: "detached" });
   await releaseToken("abort");
-  await dismiss(/isn't responding/);
+  await dismiss(/didn't respond/);
 }
 
 async function openTokenForm(page: Page): Promise<void> {

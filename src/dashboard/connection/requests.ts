@@ -286,7 +286,8 @@ export function errorText(
   if (failed.status === NO_ANSWER && needsNewCertificate.value) {
     return `${t("newCertificate")} ${t("newCertificateHelp")}`;
   }
-  if (failed.status === NO_ANSWER) return t("noAnswer");
+  // This message is in the past tense, because it stays on the page after the Pi has returned.
+  if (failed.status === NO_ANSWER) return t("requestUnanswered");
   if (failed.status === CHANGED_MEANWHILE) return t("changedMeanwhile");
   // The dashboard only sends IDs that it has listed, so someone must have removed the item.
   if (failed.codes?.code === "not-found") return t("goneMeanwhile");

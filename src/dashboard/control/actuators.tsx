@@ -131,14 +131,18 @@ function sendSwitch({
 }
 
 /** Carries out a typed command, such as "turn the AC on". Returns a sentence about the result. */
-export async function switchNow(wanted: SwitchRequest, locale: Locale): Promise<string> {
+export async function switchNow(
+  wanted: SwitchRequest,
+  locale: Locale,
+): Promise<WriteResult<string>> {
   const { t } = locale;
   const result = await sendSwitch(wanted);
-  if (!result.ok) return errorText(result, t);
+  if (!result.ok) return result;
 
   const actuator = result.document;
   const state = actuatorLabel(actuator, t);
-  return `${roomName(actuator.room)}, ${actuator.name}: ${state}. ${reasonOf(actuator, locale)}`;
+  const name = `${roomName(actuator.room)}, ${actuator.name}`;
+  return { ok: true, document: `${name}: ${state}. ${reasonOf(actuator, locale)}` };
 }
 
 function useSwitch({ room, actuator }: ActuatorDocument) {

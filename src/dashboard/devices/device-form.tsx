@@ -8,7 +8,7 @@ import "../forms/settings-form.css";
 import { useEffect, useState } from "preact/hooks";
 import { optionalText } from "#base/language/optional-text";
 import { failsSafely, mayKeepHeating } from "#base/readings/fail-safe";
-import { secretHint, type Values } from "#base/settings/values";
+import { mappingOf, patchBetween, secretHint, type Values } from "#base/settings/values";
 import { MINUTE_MS } from "#base/time/time";
 import type { DeviceDetailsDocument, PlatformDocument } from "#office/devices/schemas";
 import { NAMED_PLATFORMS } from "#office/devices/shared/named-platforms";
@@ -273,6 +273,12 @@ export function DeviceForm({ office, id, settings, room }: Props) {
     return control === null ? result : failure(formTexts.t("mistakes"));
   };
 
+  // The Pi never sends a password back, and the reply for a new device may have no settings.
+  const isStillStored = (reply: unknown) => {
+    const saved = mappingOf(mappingOf(reply).settings ?? settings);
+    return patchBetween({ ...saved, password: "" }, { ...settings, password: "" }) === undefined;
+  };
+
   // For a new device, don't ask again for the values that the wizard has already filled in.
   const isAsked = (name: string) => name === "platform" || id !== undefined || !(name in settings);
   const isAlwaysVisible = (name: string) =>
@@ -293,7 +299,12 @@ export function DeviceForm({ office, id, settings, room }: Props) {
         measurements,
       }}
     >
-      <Form button={formTexts.t("save")} success={formTexts.t("saved")} submit={submit}>
+      <Form
+        button={formTexts.t("save")}
+        success={formTexts.t("saved")}
+        submit={submit}
+        isStillStored={isStillStored}
+      >
         {id === undefined && needsBroker(platform.name) && <BrokerNote />}
         <div class="office-settings">
           {names.filter(isAlwaysVisible).map(renderField)}

@@ -13,6 +13,11 @@ const lateError = new Shared("");
 // An error can name things that only administrators may see.
 signOutCount.listen(() => lateError.set(""));
 
+/** Shows an error on the page, for an action whose control can no longer show it. */
+export function reportLateError(text: string): void {
+  if (text !== "") lateError.set(text);
+}
+
 /**
  * Wraps the function with which a component shows an error. Once the component is gone, the page
  * shows the error instead.
@@ -26,8 +31,8 @@ export function useErrorReporter(show: (text: string) => void): (text: string) =
   }, []);
 
   return (text) => {
-    if (!isGone.current) show(text);
-    else if (text !== "") lateError.set(text);
+    if (isGone.current) reportLateError(text);
+    else show(text);
   };
 }
 

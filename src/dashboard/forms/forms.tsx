@@ -19,7 +19,7 @@ import { SignInAfter } from "./allowed.tsx";
 /** The values of a form's fields by their names. */
 export type Fields = Readonly<Record<string, string>>;
 
-interface FormProps {
+interface FormProps<Saved = unknown> {
   /** The label of the submit button. */
   readonly button: string;
   /** A question that the user must confirm before submitting. It also makes the button small. */
@@ -28,11 +28,13 @@ interface FormProps {
   readonly isMinor?: boolean;
   /** Keeps the form from being submitted, for example while its preview is loading. */
   readonly isDisabled?: boolean;
-  submit(fields: Fields): Promise<WriteResult>;
+  submit(fields: Fields): Promise<WriteResult<Saved>>;
   /** Runs after a successful submission, with the submitted values. */
   onSuccess?(fields: Fields): void;
   /** The message to show after a successful submission, for a form that stays on screen. */
   readonly success?: string;
+  /** Whether the values in the Pi's reply are still stored. `success` only shows while they are. */
+  isStillStored?(saved: Saved): boolean;
   readonly cancel?: () => void;
   readonly children?: ComponentChildren;
 }
@@ -40,13 +42,15 @@ interface FormProps {
 /**
  * A form that indicates when it is busy. After a failure, it shows the error and keeps the input.
  */
-export function Form(props: FormProps) {
+export function Form<Saved>(props: FormProps<Saved>) {
   const { button, question, isMinor, submit, onSuccess, success, cancel, children } = props;
   const t = useTexts("common");
   const [isBusy, setBusy] = useState(false);
   // Undefined while there is no result, and "" after a success.
   const [error, setError] = useState<string>();
   const fail = useErrorReporter(setError);
+  const [saved, setSaved] = useState<{ readonly document: Saved }>();
+  const isSaved = error === "" && saved && (props.isStillStored?.(saved.document) ?? true);
   const element = useRef<HTMLFormElement>(null);
 
   const submitFields = async () => {
@@ -59,9 +63,10 @@ export function Form(props: FormProps) {
     const result = await submit(fields).catch(() => undefined);
     setBusy(false);
 
-    if (!result) return fail(t("noAnswer"));
+    if (!result) return fail(t("requestUnanswered"));
     if (!result.ok) return fail(errorText(result, t, (place) => findLabel(form, place)));
 
+    setSaved(result);
     setError("");
     onSuccess?.(fields);
   };
@@ -90,7 +95,7 @@ export function Form(props: FormProps) {
           {button}
         </button>
         {cancel && <SecondaryButton onClick={cancel}>{t("close")}</SecondaryButton>}
-        {error === "" && success && <span role="status">{success}</span>}
+        {isSaved && success && <span role="status">{success}</span>}
       </p>
     </form>
   );

@@ -7,9 +7,17 @@ import type { AnswerDocument } from "#office/ask/schemas";
 import type { RoomTargetDocument } from "#office/rooms/schemas";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { nodeNowMs } from "../browser/node-clock.ts";
-import { apiFetch, errorText, fetchDocument, resultOf, send } from "../connection/requests.ts";
+import {
+  apiFetch,
+  errorText,
+  fetchDocument,
+  resultOf,
+  send,
+  type WriteResult,
+} from "../connection/requests.ts";
 import { type User, useUser } from "../connection/user.ts";
 import { switchNow } from "../control/actuators.tsx";
+import { reportLateError, useErrorReporter } from "../forms/action-error.tsx";
 import { roomName } from "../texts/format.ts";
 import type { Locale } from "../texts/locale.ts";
 
@@ -30,7 +38,7 @@ interface Reply extends Pick<AnswerDocument, "answer" | "suggestions"> {
 interface Offer {
   readonly label: string;
   /** Carries out the command, and returns a sentence about the result. */
-  run(): Promise<string>;
+  run(): Promise<WriteResult<string>>;
 }
 
 const NO_REPLY: Reply = { answer: "" };
@@ -44,6 +52,7 @@ export function useQuestions(locale: Locale) {
   const user = useUser();
   // Requests are numbered, so that a late reply to an earlier one can be ignored.
   const latestRequestId = useRef(0);
+  const fail = useErrorReporter((text) => setReply({ answer: text }));
 
   /** If `otherwise` is given, it runs instead of saying that the question wasn't understood. */
   const ask = async (text: string, otherwise?: () => void) => {
@@ -74,7 +83,15 @@ export function useQuestions(locale: Locale) {
     const requestId = latestRequestId.current;
     setReply(NO_REPLY);
     const result = await run();
-    if (requestId === latestRequestId.current) setReply({ answer: result });
+    const isLatest = requestId === latestRequestId.current;
+    if (result.ok) {
+      if (isLatest) setReply({ answer: result.document });
+      return;
+    }
+
+    // If the user has typed something else, the page shows the failure and the search keeps its answer.
+    const report = isLatest ? fail : reportLateError;
+    report(errorText(result, locale.t));
   };
 
   return { answer, suggestions, link, offer, toRepeat, ask, complete, accept };
@@ -92,7 +109,7 @@ function queryOf(question: string, { settings: { language, degrees }, format }: 
 
 async function fetchAnswer(question: string, locale: Locale, user?: User): Promise<Reply> {
   const result = await resultOf(apiFetch(`/v1/ask?${queryOf(question, locale)}`));
-  if (!result.ok) return { answer: errorText(result, locale.t) || locale.t("noAnswer") };
+  if (!result.ok) return { answer: errorText(result, locale.t) || locale.t("requestUnanswered") };
 
   const document = result.document as AnswerDocument;
   if (user?.you.kind === "visitor" && (await needsSignIn(document))) {
@@ -139,7 +156,7 @@ function createOffer(answer: AnswerDocument, locale: Locale): Offer | undefined 
 
     const run = async () => {
       const result = await send("PATCH", `/v1/thermostats/${room}`, { mode, preset });
-      if (!result.ok) return errorText(result, t);
+      if (!result.ok) return result;
       return target ? setTarget(target, locale) : withThermostat(t("offers.done"), room, locale);
     };
     return { label, run };
@@ -173,21 +190,21 @@ function targetText({ room, kind, value }: AskedTarget, { t, format }: Locale): 
 }
 
 /** Sets a target, and returns a sentence about the result. The room's card offers to undo it. */
-async function setTarget(target: AskedTarget, locale: Locale): Promise<string> {
+async function setTarget(target: AskedTarget, locale: Locale): Promise<WriteResult<string>> {
   const { room, kind, value } = target;
   const { t } = locale;
   const result = await send<RoomTargetDocument>("PUT", `/v1/targets/${room}/${kind}`, { value });
-  if (!result.ok) return errorText(result, t);
+  if (!result.ok) return result;
 
   const done = targetText(target, locale);
 
   if (result.document.warning === undefined) {
-    return kind === "temperature" ? withThermostat(done, room, locale) : done;
+    return kind === "temperature" ? withThermostat(done, room, locale) : confirmation(done);
   }
 
   // A warning means that the target was saved, but that no device is following it.
   const isOff = kind === "temperature" && (await fetchThermostat(room))?.mode === "off";
-  return `${done}. ${t(isOff ? "targetWhileOff" : "notFollowed")}`;
+  return confirmation(`${done}. ${t(isOff ? "targetWhileOff" : "notFollowed")}`);
 }
 
 async function fetchThermostat(room: string): Promise<ThermostatDocument | undefined> {
@@ -199,9 +216,13 @@ async function fetchThermostat(room: string): Promise<ThermostatDocument | undef
 async function withThermostat(done: string, room: string, { format }: Locale) {
   const degrees = (degC: number) => format.quantity("temperature", degC);
   const thermostat = await fetchThermostat(room);
-  if (thermostat === undefined) return done;
+  if (thermostat === undefined) return confirmation(done);
 
   const { explainThermostat } = await import("#office/thermostats/shared/explanation");
   const why = explainThermostat(thermostat, format.formats, { nowMs: nodeNowMs(), degrees });
-  return `${done}. ${why}`;
+  return confirmation(`${done}. ${why}`);
+}
+
+function confirmation(sentence: string): WriteResult<string> {
+  return { ok: true, document: sentence };
 }

@@ -34,6 +34,8 @@ interface Message {
   readonly text: string;
   /** The change that would undo the last save. */
   readonly undo?: SettingsChange;
+  /** The settings before and after the save that the message confirms. */
+  readonly saved?: SettingsChange;
 }
 
 export type EditedSettings = ReturnType<typeof useSettings>;
@@ -61,11 +63,11 @@ export function useSettings(texts: SettingsTexts, office: LiveOffice) {
   const values = { ...Object.fromEntries(newlyReadable), ...(draft?.values ?? stored) };
   const changes = draft && patchBetween(draft.base, draft.values);
 
-  const showResult = async (result: WriteResult, success: Message) => {
+  const showResult = async (result: WriteResult<SettingsDocument>, success: Message) => {
     if (result.ok) {
       await storedRead.reload();
       setMistakes(new Map());
-      return setMessage(success);
+      return setMessage({ ...success, saved: { base: stored, values: result.document.values } });
     }
 
     const settingErrors = (result.errors ?? []).filter(({ place }) => place[0] === "setting");
@@ -76,7 +78,7 @@ export function useSettings(texts: SettingsTexts, office: LiveOffice) {
   };
 
   const save = async (patch: Values, successText: string) =>
-    showResult(await send("PATCH", PATH, patch), { text: successText });
+    showResult(await send<SettingsDocument>("PATCH", PATH, patch), { text: successText });
 
   /** Resolves to whether the change was saved. */
   const saveChange = async ({ base, values: edited }: SettingsChange, successText: string) => {
@@ -136,7 +138,7 @@ export function useSettings(texts: SettingsTexts, office: LiveOffice) {
     loaded,
     read,
     values,
-    message,
+    message: message?.saved && isOverwritten(message.saved, stored) ? undefined : message,
     mistakes,
     hasDraft: draft !== undefined,
     changedPages: pagesOf(pathsIn(changes ?? {}, draft?.base ?? {})),
@@ -148,6 +150,14 @@ export function useSettings(texts: SettingsTexts, office: LiveOffice) {
     saveDraft,
     conflictDialog,
   };
+}
+
+/** Whether any setting that a save has changed has been changed again since. */
+function isOverwritten({ base, values }: SettingsChange, stored: Values): boolean {
+  const changedSince = pathsIn(patchBetween(values, stored) ?? {}, values);
+  return pathsIn(patchBetween(base, values) ?? {}, base).some((path) =>
+    changedSince.includes(path),
+  );
 }
 
 function planUndo(replaced: Values, saved: Values): SettingsChange {

@@ -35,13 +35,19 @@ export function Standby({ room, thermostat: { standby_offset: saved } }: Props) 
   };
   const offered = OFFSETS[degrees].map((offset) => differenceToCelsius(offset, degrees));
   const offsets = [...new Set([...offered, saved])].sort((left, right) => left - right);
-  const save = () => send("PATCH", `/v1/thermostats/${room.room}`, { standby_offset: chosen });
+  const save = () =>
+    send<ThermostatDocument>("PATCH", `/v1/thermostats/${room.room}`, { standby_offset: chosen });
 
   return (
     <>
       {isAdministrator && (
         <Folded title={t("standby.change")}>
-          <Form button={tCommon("save")} success={t("saved")} submit={save}>
+          <Form
+            button={tCommon("save")}
+            success={t("saved")}
+            submit={save}
+            isStillStored={(reply) => reply.standby_offset === saved}
+          >
             <label>
               {t("standby.offset")}
               <Select

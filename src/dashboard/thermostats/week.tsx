@@ -137,7 +137,7 @@ function OwnHours({ thermostat }: { readonly thermostat: ThermostatDocument }) {
   const { base = thermostat.hours, days = base } = draft ?? {};
   const path = `/v1/thermostats/${thermostat.room}`;
 
-  const finish = (result: WriteResult) => {
+  const finish = (result: WriteResult<ThermostatDocument>) => {
     if (result.ok) setDraft(undefined);
     return result;
   };
@@ -148,11 +148,16 @@ function OwnHours({ thermostat }: { readonly thermostat: ThermostatDocument }) {
       valuesOf: ({ hours }) => ({ hours }),
       ...dayTexts(locale),
     }).then(finish);
-  const reset = () => send("PATCH", path, { hours: null }).then(finish);
+  const reset = () => send<ThermostatDocument>("PATCH", path, { hours: null }).then(finish);
 
   return (
     <Folded title={t("changeHours")}>
-      <Form button={tCommon("save")} success={t("saved")} submit={save}>
+      <Form
+        button={tCommon("save")}
+        success={t("saved")}
+        submit={save}
+        isStillStored={({ hours }) => JSON.stringify(hours) === JSON.stringify(thermostat.hours)}
+      >
         <WeekHours days={days} change={(next) => setDraft({ base, days: next })} />
       </Form>
       {thermostat.own_hours && <Form button={t("useOfficeHours")} submit={reset} isMinor />}
