@@ -231,7 +231,7 @@ test("the page answers questions and shows the info alerts of a room", {
   }
 
   await stop();
-  await box.fill("hum");
+  await box.fill("warmest room");
   await box.press("Enter");
   await page.getByText("The Pi didn't respond").waitFor();
   assert.deepEqual(problems, []);
