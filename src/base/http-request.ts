@@ -17,6 +17,8 @@ export interface HttpRequest {
   readonly timeoutMs?: Millis;
   /** Use "direct" for devices, which a proxy can't reach. By default, HTTPS uses `https_proxy`. */
   readonly route?: "direct";
+  /** Use "any" for a device with a private certificate. Such a request never uses a proxy. */
+  readonly certificate?: "any";
 }
 
 export interface HttpReply {
@@ -86,12 +88,12 @@ interface Outgoing extends Omit<HttpRequest, "url" | "timeoutMs"> {
 }
 
 /**
- * Sends a request on a connection of its own. Does not follow redirects. Rejects if there is no
- * reply, with a reason in one line.
+ * Sends a request, on a connection of its own unless it accepts any certificate. Does not follow
+ * redirects. Rejects if there is no reply, with a reason in one line.
  */
 export async function request(options: HttpRequest): Promise<HttpReply> {
   const { timeoutMs = REQUEST_MS_MAX } = options;
-  const send = /^http:/i.test(options.url) ? sendPlain : await loadTlsSender();
+  const send = await chooseSender(options);
   const timeout = new AbortController();
   const timer = setTimeout(() => timeout.abort(), timeoutMs);
 
@@ -115,13 +117,23 @@ export async function request(options: HttpRequest): Promise<HttpReply> {
   }
 }
 
+type Sender = (url: URL, outgoing: Outgoing) => Promise<HttpReply>;
+
+async function chooseSender({ url, certificate }: HttpRequest): Promise<Sender> {
+  if (/^http:/i.test(url)) return sendDirectly.bind(undefined, plainAgent);
+  if (certificate !== "any") return loadTlsSender();
+
+  const { deviceAgent } = await import("./network/device-agent.ts");
+  return sendDirectly.bind(undefined, deviceAgent);
+}
+
 /**
- * Sends plain HTTP with Node.js's own client. Such requests never use a proxy, so a Pi that only
+ * Sends a request with Node.js's own client. Such requests never use a proxy, so a Pi that only
  * talks to smart plugs saves the memory that undici would need.
  */
-async function sendPlain(url: URL, outgoing: Outgoing): Promise<HttpReply> {
+async function sendDirectly(agent: Agent, url: URL, outgoing: Outgoing): Promise<HttpReply> {
   const { method, headers, body, signal } = outgoing;
-  const sent = open(url, { method, headers, signal, agent: plainAgent });
+  const sent = open(url, { method, headers, signal, agent });
 
   try {
     const reply = await new Promise<IncomingMessage>((resolve, reject) => {
@@ -133,13 +145,19 @@ async function sendPlain(url: URL, outgoing: Outgoing): Promise<HttpReply> {
       sent.end(body);
     });
     return await readReply(reply.statusCode ?? 0, reply.headersDistinct, reply);
+  } catch (error) {
+    // A device can close an idle connection without notice, which only the next request reveals.
+    const wasStale = sent.reusedSocket && !signal.aborted && reasonOf(error) === CONNECTION_CLOSED;
+    if (!wasStale) throw error;
+    return sendDirectly(agent, url, outgoing);
   } finally {
+    // This has no effect on a connection that the agent has already taken back.
     sent.destroy();
   }
 }
 
 /** Loads undici on first use, because many offices never make an HTTPS request. */
-async function loadTlsSender(): Promise<typeof sendPlain> {
+async function loadTlsSender(): Promise<Sender> {
   const { createDispatcher } = await import("./network/dispatcher.ts");
 
   return async (url, { method, headers, body = null, route, signal }) => {

@@ -1,13 +1,14 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
-import { connect, createServer } from "node:net";
+import { connect, createServer, type Server } from "node:net";
 import { join } from "node:path";
 import { parseMac } from "#base/mac";
 import { ServedPlug } from "./fakes/plug-network.ts";
 import type { FakePlug } from "./fakes/plugs.ts";
 import { type Lan, lanMissing } from "./lan.ts";
 import { Device } from "./lan-devices.ts";
+import { privateCertificate } from "./openssl-certificate.ts";
 
 const AVAHI = "/usr/sbin/avahi-daemon";
 
@@ -62,11 +63,11 @@ export class AnnouncedDevice {
   }
 }
 
-/** Leads port 80 of a namespace to a socket file. */
+/** Leads a port of a namespace to a socket file. */
 const FORWARD = `
 const net = require("node:net");
 net.createServer((from) => require("node:stream").pipeline(from, net.connect(process.argv[1]), from, () => {}))
-  .listen(80, "0.0.0.0", () => console.log("listens"));
+  .listen(Number(process.argv[2]), "0.0.0.0", () => console.log("listens"));
 `;
 
 /**
@@ -77,11 +78,7 @@ net.createServer((from) => require("node:stream").pipeline(from, net.connect(pro
  *   const onLan = await LanPlug.start(office.lan, plug, "10.77.0.60");  // call `stop` at the end
  */
 export class LanPlug extends AnnouncedDevice {
-  private readonly door = createServer((from) => {
-    const to = connect(Number(this.served.address.split(":")[1]), "127.0.0.1");
-    for (const socket of [from, to]) socket.on("error", () => from.destroy());
-    from.pipe(to).pipe(from);
-  });
+  private readonly doors: Server[] = [];
 
   private constructor(
     lan: Lan,
@@ -92,10 +89,14 @@ export class LanPlug extends AnnouncedDevice {
   }
 
   static async start(lan: Lan, plug: FakePlug, address: string): Promise<LanPlug> {
-    const onLan = new LanPlug(lan, await ServedPlug.start(plug), address);
-    const socket = join(onLan.folder, "http");
-    onLan.door.listen(socket);
-    await once(onLan.run(process.execPath, "-e", FORWARD, socket).stdout, "data");
+    const served = await ServedPlug.start(plug);
+    const onLan = new LanPlug(lan, served, address);
+    await onLan.forward(80, Number(served.address.split(":")[1]));
+    if (plug.usesHttps) {
+      await served.serveHttps(privateCertificate());
+      await onLan.forward(443, Number(served.httpsPort));
+    }
+
     const { model, mac } = plug;
     if (model === "shelly1") onLan.announce(`shellyplug-s-${mac.slice(-6)}`, "_http._tcp", 80);
     else onLan.announce(`ShellyPlusPlugS-${mac}`, "_shelly._tcp", 80);
@@ -104,7 +105,18 @@ export class LanPlug extends AnnouncedDevice {
 
   override stop(): void {
     super.stop();
-    this.door.close();
+    for (const door of this.doors) door.close();
     this.served.stop();
+  }
+
+  private async forward(lanPort: number, loopbackPort: number): Promise<void> {
+    const door = createServer((from) => {
+      const to = connect(loopbackPort, "127.0.0.1");
+      for (const socket of [from, to]) socket.on("error", () => from.destroy());
+      from.pipe(to).pipe(from);
+    });
+    const file = join(this.folder, String(lanPort));
+    this.doors.push(door.listen(file));
+    await once(this.run(process.execPath, "-e", FORWARD, file, String(lanPort)).stdout, "data");
   }
 }

@@ -13,3 +13,12 @@ export function opensslCertificate(folder: string, name: string, days: number) {
   execFileSync("openssl", [...request.split(" "), ...more], { stdio: "pipe" });
   return files;
 }
+
+/** Creates a certificate as a device has it, which nobody trusts and which names no address. */
+export function privateCertificate(): { readonly cert: string; readonly key: string } {
+  const request = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=device";
+  const words = [...request.split(" "), "-keyout", "-"];
+  // The output holds both the key and the certificate, and Node.js picks the part that it needs.
+  const pem = execFileSync("openssl", words, { encoding: "utf8", stdio: "pipe" });
+  return { cert: pem, key: pem };
+}

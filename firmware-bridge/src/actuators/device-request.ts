@@ -12,6 +12,8 @@ import type { ActuatorDeps } from "./driver.ts";
 
 /** The request timeout. Small devices with poor Wi-Fi take a second or two to respond. */
 const TIMEOUT_MS: Millis = 4 * SECOND_MS;
+/** The TLS handshake can take such a device several seconds more. */
+const HANDSHAKE_MS: Millis = 3 * SECOND_MS;
 /**
  * The longest response that we parse. A real status only has a few kB, but anyone on the network
  * can advertise a fake device, which we then query.
@@ -19,36 +21,73 @@ const TIMEOUT_MS: Millis = 4 * SECOND_MS;
 const JSON_LENGTH_MAX = 16_384;
 
 /** A request with a body is sent with POST, and a request without one with GET. */
-export type DeviceRequest = Pick<HttpRequest, "url" | "headers" | "body">;
+export type DeviceRequest = Pick<HttpRequest, "url" | "headers" | "body" | "certificate">;
+type RequestDeps = Pick<ActuatorDeps, "request">;
 
 /**
  * Sends a request to a device, and returns the response even if it has an error status. Rejects
  * with a one-line explanation if the device is unreachable or responds with a redirect, which could
  * lead to another device.
  */
-export async function askDevice(
-  { url, headers, body }: DeviceRequest,
-  { request: send = request }: Pick<ActuatorDeps, "request"> = {},
+export async function askDevice(asked: DeviceRequest, deps: RequestDeps = {}): Promise<HttpReply> {
+  const reply = await sendToDevice(asked, deps);
+  if (isRedirect(reply)) throw redirectError(asked.url);
+  return reply;
+}
+
+/**
+ * Like `askDevice`, but follows a redirect from HTTP to HTTPS on the same host. Also returns the
+ * origin that has answered, for the requests that follow.
+ */
+export async function askFollowingHttps(asked: DeviceRequest, deps: RequestDeps) {
+  const from = new URL(asked.url);
+  const reply = await sendToDevice(asked, deps);
+  if (!isRedirect(reply)) return { reply, origin: from.origin };
+
+  const to = URL.parse(reply.headers.location ?? "");
+  if (to === null || !isHttpsOfSameDevice(from, to)) throw redirectError(asked.url);
+
+  const url = `${to.origin}${from.pathname}${from.search}`;
+  return { reply: await askDevice({ ...asked, url }, deps), origin: to.origin };
+}
+
+function isHttpsOfSameDevice(from: URL, to: URL): boolean {
+  // A device behind a range extender has a port of that host, whose default port is the extender.
+  const leavesOwnPort = from.port !== "" && to.port === "";
+  const isUpgrade = from.protocol === "http:" && to.protocol === "https:";
+  return isUpgrade && to.hostname === from.hostname && !leavesOwnPort;
+}
+
+function isRedirect({ status }: HttpReply): boolean {
+  return status >= 300 && status < 400;
+}
+
+function redirectError(url: string): Error {
+  return new DiagnosisError(diagnose("http-redirect", { host: new URL(url).host }));
+}
+
+async function sendToDevice(
+  { url, headers, body, certificate }: DeviceRequest,
+  { request: send = request }: RequestDeps,
 ): Promise<HttpReply> {
-  const { host } = new URL(url);
-  const reply = await send({
+  const { host, protocol } = new URL(url);
+  // These devices have few connections, so we only keep one open if that saves a slow handshake.
+  const connection =
+    protocol === "https:" && certificate !== undefined
+      ? { headers: { ...headers }, certificate, timeoutMs: TIMEOUT_MS + HANDSHAKE_MS }
+      : { headers: { ...headers, Connection: "close" }, timeoutMs: TIMEOUT_MS };
+
+  return send({
     method: body === undefined ? "GET" : "POST",
     url,
-    // These devices have few connections, and close idle ones without notice.
-    headers: { ...headers, Connection: "close" },
+    ...connection,
     ...(body === undefined ? {} : { body }),
-    timeoutMs: TIMEOUT_MS,
     // Bypass any HTTP proxy, because it couldn't reach a device on the local network.
     route: "direct",
   }).catch((error) => {
     const reason = reasonOf(error);
     throw new FaultError(fault("device-unreachable", { address: host, reason }));
   });
-
-  if (reply.status >= 300 && reply.status < 400) {
-    throw new DiagnosisError(diagnose("http-redirect", { host }));
-  }
-  return reply;
 }
 
 /**

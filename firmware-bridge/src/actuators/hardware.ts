@@ -4,6 +4,7 @@
 
 import { parseMac } from "#base/mac";
 import { hasSeconds } from "#base/readings/fail-safe";
+import { bareAddress } from "./shelly-address.ts";
 import { hasPasswordPlaceholder } from "./url-password.ts";
 
 interface PlugSettings {
@@ -14,7 +15,7 @@ interface PlugSettings {
 
 /** A plug is named by its MAC address if that is known, because its IP address can change. */
 export function namePlug({ address, mac = "", channel }: PlugSettings): readonly [string] {
-  return [`relay ${channel} of ${parseMac(mac) ?? address.toLowerCase()}`];
+  return [`relay ${channel} of ${parseMac(mac) ?? bareAddress(address).toLowerCase()}`];
 }
 
 /**

@@ -1,15 +1,21 @@
 // The HTTP client for Shelly plugs and sensors. First-generation (Gen1) devices use GET requests
 // with basic authentication. Later generations use JSON-RPC with digest authentication.
+//
+// A device that was shipped with firmware 2.0.0 or later redirects HTTP to HTTPS. Its certificate
+// comes from Shelly's private authority, so we accept any, and recognise the device by its MAC
+// address. Only the redirect tells us to use HTTPS, because a device that was updated to that
+// firmware can report `enhanced_security` without having a certificate.
 
 import { createHash, randomBytes } from "node:crypto";
 import * as v from "valibot";
-import type { HttpReply } from "#base/http-request";
+import type { HttpReply, HttpRequest } from "#base/http-request";
 import { diagnose } from "#base/problems/diagnoses";
 import { DiagnosisError } from "#base/problems/diagnosis";
 import { pause } from "#base/time/deadline";
 import { SECOND_MS } from "#base/time/time";
-import { askDevice, parseJsonReply } from "./device-request.ts";
+import { askDevice, askFollowingHttps, parseJsonReply } from "./device-request.ts";
 import { type LanConfig, type LanDeps, PlugFinder, reportedMac } from "./plug.ts";
+import { bareAddress, originOf } from "./shelly-address.ts";
 
 /** Firmware 2.0 responds with status 429 for 2 seconds when all of its 32 nonces are in use. */
 const BUSY_MS = 2.1 * SECOND_MS;
@@ -34,20 +40,27 @@ export class ShellyClient {
    */
   readonly finder: PlugFinder;
   private login: DigestLogin | undefined;
+  /** The scheme, host and port at which the device has last proved its MAC address. */
+  private origin: string;
 
   constructor(
     private readonly config: LanConfig,
     private readonly deps: LanDeps,
   ) {
     this.finder = new PlugFinder(config, deps);
+    this.origin = originOf(config.address);
   }
 
   /** Finds the device and verifies its MAC address. Call this before `get` or `call`. */
-  identify() {
-    return this.finder.find(async (address) => {
-      const reply = await askDevice({ url: `http://${address}/shelly` }, this.deps);
-      return parseJsonReply(address, reply, identitySchema);
+  async identify() {
+    const { identity, origin } = await this.finder.find(async (address) => {
+      const url = `${originOf(address)}/shelly`;
+      const { reply, origin } = await askFollowingHttps({ url, certificate: "any" }, this.deps);
+      const identity = parseJsonReply(bareAddress(address), reply, identitySchema);
+      return { mac: identity.mac, identity, origin };
     });
+    this.origin = origin;
+    return identity;
   }
 
   /** Sends a request to a Gen1 device, and returns the validated response. */
@@ -57,7 +70,7 @@ export class ShellyClient {
     const login = Buffer.from(`${username}:${password}`).toString("base64");
     const headers = password === undefined ? {} : { Authorization: `Basic ${login}` };
 
-    const reply = await askDevice({ url: `http://${address}${path}`, headers }, this.deps);
+    const reply = await this.ask(path, { headers });
     return reply.status === 401
       ? this.finder.loginRefused()
       : parseJsonReply(address, reply, schema);
@@ -96,7 +109,11 @@ export class ShellyClient {
 
   private post(body: string): Promise<HttpReply> {
     const headers = this.login === undefined ? {} : { Authorization: this.login.next() };
-    return askDevice({ url: `http://${this.finder.address}/rpc`, headers, body }, this.deps);
+    return this.ask("/rpc", { headers, body });
+  }
+
+  private ask(path: string, content: Pick<HttpRequest, "headers" | "body">): Promise<HttpReply> {
+    return askDevice({ ...content, url: `${this.origin}${path}`, certificate: "any" }, this.deps);
   }
 }
 

@@ -16,6 +16,7 @@ import { oncePer } from "#base/once-per";
 import { DIAGNOSIS_BYTES_MAX } from "#base/problems/diagnoses";
 import { diagnosisFields, englishOf } from "#base/problems/diagnosis";
 import { mappingOf } from "#base/settings/values";
+import { bareAddress } from "#firmware-bridge/actuators/shelly-address";
 import { hexOf } from "#firmware-bridge/buses/i2c/port";
 import { type DeviceConfig, discoverableOf, parseDevice } from "#firmware-bridge/catalogue";
 import type { ScannedDevice } from "#firmware-bridge/sensors/scan/scan";
@@ -164,7 +165,7 @@ function hardwareOf({ pi, config }: DeviceConfig): string | undefined {
     case "serial":
       return `${pi} ${config.path}`;
     case "shelly":
-      return `${canonicalMac(config.mac ?? "") ?? config.address} ${config.channel}`;
+      return `${canonicalMac(config.mac ?? "") ?? bareAddress(config.address)} ${config.channel}`;
     default:
       return discoverableOf(config.platform)?.id({ ...config });
   }

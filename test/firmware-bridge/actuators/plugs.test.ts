@@ -247,6 +247,59 @@ test("a Shelly Plus nonce is reused for an hour, even if other clients hold all 
   assert.deepEqual([plug.isOn, plug.shelly.nonceCount, plug.shelly.refusals], [true, 33, 1]);
 });
 
+test("a Shelly that redirects to HTTPS is switched, however its address is written", async () => {
+  for (const address of [HERE, `http://${HERE}/`, `https://${HERE}/#/`, `${HERE}:443`]) {
+    const { clock, plug, open } = setUp("shelly-plus", { password, usesHttps: true });
+    const driver = open({ address });
+    await driver.switch("on", TIMER_MS);
+    const { state, mac, timerLeftMs } = await driver.read();
+    assert.deepEqual([state, mac, timerLeftMs], ["on", MAC, TIMER_MS], address);
+
+    clock.advance(TIMER_MS);
+    assert.deepEqual(plug.changes, ["on", "off"], address);
+  }
+});
+
+test("a Shelly stays in use when someone turns its HTTPS on or off", async () => {
+  const { plug, driver } = setUp("shelly-plus", { password });
+  for (const usesHttps of [false, true, false]) {
+    plug.usesHttps = usesHttps;
+    await driver.switch(plug.isOn ? "off" : "on", TIMER_MS);
+  }
+  assert.deepEqual(plug.changes, ["on", "off", "on"]);
+});
+
+test("a Shelly's MAC address is also checked over HTTPS", async () => {
+  const { lan, plug, driver, addStranger } = setUp("shelly-plus", { password, usesHttps: true });
+  const stranger = addStranger({ usesHttps: true });
+  await driver.read();
+
+  lan.swap(HERE, THERE);
+  await driver.switch("on", TIMER_MS);
+  assert.deepEqual([plug.changes, stranger.requests], [["on"], ["/shelly", "/shelly"]]);
+});
+
+test("a Shelly's redirect is refused unless it leads to the same device's HTTPS", async () => {
+  for (const [address, location] of [
+    [HERE, `https://${THERE}/shelly`],
+    [HERE, `https://${HERE}@${THERE}/shelly`],
+    [HERE, `http://${HERE}:8080/shelly`],
+    [HERE, "/login"],
+    [HERE, undefined],
+    [`${THERE}:8001`, `https://${THERE}/shelly`],
+    // This one also redirects its HTTPS, which must not start a loop.
+    [HERE, `https://${HERE}/shelly`],
+  ] as const) {
+    const { lan, plug, open, addStranger } = setUp("shelly-plus");
+    const stranger = addStranger({ usesHttps: true });
+    lan.add(address, plug).answer = () => ({ status: 307, headers: { location }, body: "" });
+
+    const switching = open({ address }).switch("on", TIMER_MS);
+    await assert.rejects(switching, textPattern("diagnoses", "http-redirect"), location);
+    assert.deepEqual(stranger.requests, [], location);
+  }
+});
+
 test("a Shelly's timer switches it on if its safe state is on", async () => {
   const { clock, plug, open } = setUp("shelly-plus");
   const driver = open({ safe: "on" });

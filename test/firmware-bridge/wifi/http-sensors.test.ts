@@ -71,6 +71,16 @@ test("a Shelly Plus reports its meter and add-on with one login, even at a new a
   });
 });
 
+test("a Shelly meter that redirects to HTTPS is offered and read", async () => {
+  const { plug, deps, listen } = setUp("shelly-plus", { usesHttps: true });
+  plug.more = { "pm1:0": { id: 0, apower: 12.5, aenergy: { total: 2_500 } } };
+  const offers = (await probeShelly("one", deps)).map(({ settings }) => settings?.platform);
+  assert.deepEqual(offers, ["shelly", "shelly_sensor"]);
+
+  const next = listen(shellySensor(CONFIG, deps));
+  assert.deepEqual(await next(), { ".power": 12.5, ".energy": 2.5, signal: undefined });
+});
+
 test("neither of a Shelly's two probes is used until someone chooses one", async () => {
   const { plug, deps, listen } = setUp();
   plug.more = LATER_SENSORS;

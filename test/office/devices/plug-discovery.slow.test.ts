@@ -8,6 +8,7 @@ import { FakePlug } from "../../support/fakes/plugs.ts";
 import { Lan } from "../../support/lan.ts";
 import { LanPlug, lanPlugMissing } from "../../support/lan-plug.ts";
 import { until } from "../../support/until.ts";
+import { ALWAYS_OPEN, hasTimer } from "../life-cycle/release-office.ts";
 
 const skip = lanPlugMissing();
 
@@ -67,4 +68,52 @@ test("plugs that avahi announces are found, and followed to a new address", { sk
     ),
   );
   assert.deepEqual([heater.changes, old.changes], [[], ["on"]], "nothing was switched");
+});
+
+test("new and older Shellys are found, added, switched and released", { skip }, async (t) => {
+  const lan = new Lan([undefined]);
+  t.after(() => lan.remove());
+  const [pi = assert.fail()] = lan.hosts;
+  pi.start();
+  await pi.setOffice({ week: ALWAYS_OPEN });
+
+  const plugs = [
+    new FakePlug("shelly-plus", { mac: "A8032A000001", usesHttps: true }),
+    new FakePlug("shelly-plus", { mac: "A8032A000002", usesHttps: true, password: "secret" }),
+    new FakePlug("shelly-plus", { mac: "A8032A000003" }),
+    new FakePlug("shelly1", { mac: "A8032A000004" }),
+  ];
+  for (const [index, plug] of plugs.entries()) {
+    const started = await LanPlug.start(lan, plug, `10.77.0.${60 + index}`);
+    t.after(() => started.stop());
+  }
+
+  const listFound = () => pi.get<DiscoveredDeviceDocument[]>("/v1/discovered-devices") ?? [];
+  await until("all plugs are found", () => {
+    pi.send("POST", "/v1/discovered-devices/scan");
+    return listFound().length === plugs.length;
+  });
+
+  const run = (...words: readonly string[]) => {
+    const { status, stderr } = pi.cli("devices", ...words);
+    assert.equal(status, 0, stderr);
+  };
+  const [first = "", _locked, ...others] = listFound().map(({ id }) => id);
+  for (const id of [first, ...others]) run("adopt", id, "kind=light", "--name", id);
+
+  // This one is added by the address that a browser shows.
+  const typed = { platform: "shelly", name: "Typed", kind: "light", password: "secret" };
+  const { status, text } = pi.send("PUT", "/v1/devices/typed", {
+    ...typed,
+    address: "https://10.77.0.61/#/",
+  });
+  assert.match(status, /^20/, text);
+  await until("none is new any more", () => listFound().length === 0);
+
+  pi.send("PUT", "/v1/rules/lamps", { hours: "working", switch: "light" });
+  await until("all are on, with timers", () => plugs.every((plug) => plug.isOn && hasTimer(plug)));
+
+  for (const id of [first, "typed", ...others]) pi.send("DELETE", `/v1/devices/${id}`);
+  await until("all are released", () => plugs.every((plug) => !plug.isOn && !hasTimer(plug)));
+  for (const plug of plugs) assert.deepEqual(plug.changes, ["on", "off"]);
 });

@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
-import { createServer } from "node:http";
+import { once } from "node:events";
+import { createServer, type RequestListener } from "node:http";
+import { createServer as createHttpsServer, type Server, type ServerOptions } from "node:https";
 import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
 import { WebSocketServer } from "ws";
@@ -35,7 +37,9 @@ export class PlugNetwork {
     [...this.plugs].find(([, plug]) => this.isMapped && parseMac(plug?.mac ?? "") === mac)?.[0];
 
   /** Fails at once where a real request would wait for its time limit. */
-  readonly request = async ({ url, headers, body = "" }: HttpRequest): Promise<HttpReply> => {
+  readonly request = async (sent: HttpRequest): Promise<HttpReply> => {
+    const { url, headers, body = "", certificate } = sent;
+    assert.ok(url.startsWith("http:") || certificate === "any", "unknown authority");
     const request = { url: new URL(url), authorization: headers?.Authorization, body };
     return this.plugs.get(request.url.host)?.answer(request) ?? assert.fail("no answer");
   };
@@ -43,12 +47,8 @@ export class PlugNetwork {
 
 /** A plug on a port of loopback. It goes on when all Pis are dead. */
 export class ServedPlug {
-  private readonly server = createServer(async (request, response) => {
-    const body = await text(request);
-    const url = new URL(request.url ?? "/", "http://plug");
-    const reply = this.plug.answer({ url, authorization: request.headers.authorization, body });
-    if (reply !== undefined) response.writeHead(reply.status, reply.headers).end(reply.body);
-  });
+  private https: Server | undefined;
+  private readonly server = createServer(this.listenerFor("http"));
   private readonly sockets = new WebSocketServer({ server: this.server, path: "/rpc" });
 
   /** Assign another `plug` to give it this address. */
@@ -66,6 +66,20 @@ export class ServedPlug {
     return served;
   }
 
+  /** Makes the plug redirect to a second port, at which it presents this certificate. */
+  async serveHttps(certificate: ServerOptions): Promise<Server> {
+    const { address } = this.server.address() as AddressInfo;
+    const https = createHttpsServer(certificate, this.listenerFor("https"));
+    await once(https.listen(0, address), "listening");
+    this.https = https;
+    this.plug.usesHttps = true;
+    return https;
+  }
+
+  get httpsPort(): number | undefined {
+    return (this.https?.address() as AddressInfo | null | undefined)?.port;
+  }
+
   get address(): string {
     const { address, port } = this.server.address() as AddressInfo;
     return `${address}:${port}`;
@@ -75,5 +89,19 @@ export class ServedPlug {
     for (const socket of this.sockets.clients) socket.terminate();
     this.server.closeAllConnections();
     this.server.close();
+    this.https?.closeAllConnections();
+    this.https?.close();
+  }
+
+  private listenerFor(scheme: "http" | "https"): RequestListener {
+    return async (request, response) => {
+      const body = await text(request);
+      const { host = "plug", authorization } = request.headers;
+      const url = new URL(request.url ?? "/", `${scheme}://${host}`);
+      // On a LAN, the default ports are forwarded to these servers.
+      const httpsPort = url.port === "" ? undefined : this.httpsPort;
+      const reply = this.plug.answer({ url, authorization, body, httpsPort });
+      if (reply !== undefined) response.writeHead(reply.status, reply.headers).end(reply.body);
+    };
   }
 }

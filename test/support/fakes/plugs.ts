@@ -16,12 +16,16 @@ export interface PlugOptions {
   readonly password?: string;
   /** After a power cut it has its last state. Default: only Tasmota, as when it is new. */
   readonly restores?: boolean;
+  /** A Shelly that was shipped with firmware 2.0.0 or later, which redirects HTTP to HTTPS. */
+  readonly usesHttps?: boolean;
 }
 
 export interface PlugRequest {
   readonly url: URL;
   readonly authorization: string | undefined;
   readonly body: string;
+  /** The port to which a plug that uses HTTPS redirects, if that isn't 443. */
+  readonly httpsPort?: number | undefined;
 }
 
 export type Source = "init" | "http" | "button" | "timer" | "overpower";
@@ -50,6 +54,7 @@ export class FakePlug {
    * "locked": confirms commands, and does not follow. "slow": never answers. "welded": says off.
    */
   fault: "none" | "locked" | "slow" | "welded" | "redirect" = "none";
+  usesHttps: boolean;
   /** It confirms this many further commands without following them. */
   loseCommands = 0;
   /** The address and login of each request. */
@@ -81,6 +86,7 @@ export class FakePlug {
     const { speed = 1 } = options;
     this.mac = options.mac ?? "A8032ABE54DC";
     this.password = options.password;
+    this.usesHttps = options.usesHttps ?? false;
     const restores = options.restores ?? model === "tasmota";
     this.powerOn = restores ? "last" : "off";
     this.nowMs = options.nowMs ?? (() => performance.now() * speed);
@@ -152,9 +158,15 @@ export class FakePlug {
     this.catchUp();
     if (this.cut !== undefined || this.fault === "slow") return undefined;
     const { url, authorization = "" } = request;
+    if (url.protocol === "https:" && !this.usesHttps) return undefined;
     this.requests.push(`${url.pathname}${url.search} ${authorization}`.trim());
     if (this.fault === "redirect") {
       return { status: 302, headers: { location: "http://127.0.0.1:1/" }, body: "" };
+    }
+    if (this.usesHttps && url.protocol === "http:") {
+      const host = [url.hostname, request.httpsPort].filter(Boolean).join(":");
+      const location = `https://${host}${url.pathname}${url.search}`;
+      return { status: 307, headers: { location }, body: "" };
     }
     if (this.model === "tasmota") return this.tasmota.answer(request);
     return this.model === "shelly1"
