@@ -82,6 +82,7 @@ const IMPURE_FILES = [
   "src/base/optional-file.ts",
   "src/base/read-in-parts.ts",
   "src/base/network/authorities.ts",
+  "src/base/network/device-agent.ts",
   "src/base/network/dispatcher.ts",
   "src/base/network/distant-servers.ts",
   "src/base/network/first-bytes.ts",

@@ -280,7 +280,8 @@ test("the forms of other devices store what was typed, and show a conflict at it
     await page.locator(".facts dt", { hasText: /^Pi$/ }).waitFor();
   }
 
-  await add("Shelly plug", tasmota);
+  // A Shelly's address can be copied from a browser, and is still recognised as the same.
+  await add("Shelly plug", { ...tasmota, Address: `https://${tasmota.Address}/#/` });
   await waitForText(page.locator(".field.wrong"), /Address.*already in use by “Tasmota plug”/);
 
   await toggleAccountMenu(page);

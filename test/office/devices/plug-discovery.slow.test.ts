@@ -102,18 +102,16 @@ test("new and older Shellys are found, added, switched and released", { skip }, 
   for (const id of [first, ...others]) run("adopt", id, "kind=light", "--name", id);
 
   // This one is added by the address that a browser shows.
-  const typed = { platform: "shelly", name: "Typed", kind: "light", password: "secret" };
-  const { status, text } = pi.send("PUT", "/v1/devices/typed", {
-    ...typed,
-    address: "https://10.77.0.61/#/",
-  });
-  assert.match(status, /^20/, text);
+  run("add", "shelly", "address=https://10.77.0.61/#/", "kind=light", "--name", "Typed");
+  const listIds = () => Object.keys(pi.get<object>("/v1/device-settings") ?? {});
+  const typed = listIds().find((id) => id.startsWith("typed")) ?? assert.fail();
+  pi.send("PATCH", `/v1/devices/${typed}`, { password: "secret" });
   await until("none is new any more", () => listFound().length === 0);
 
   pi.send("PUT", "/v1/rules/lamps", { hours: "working", switch: "light" });
   await until("all are on, with timers", () => plugs.every((plug) => plug.isOn && hasTimer(plug)));
 
-  for (const id of [first, "typed", ...others]) pi.send("DELETE", `/v1/devices/${id}`);
+  for (const id of [first, typed, ...others]) pi.send("DELETE", `/v1/devices/${id}`);
   await until("all are released", () => plugs.every((plug) => !plug.isOn && !hasTimer(plug)));
   for (const plug of plugs) assert.deepEqual(plug.changes, ["on", "off"]);
 });
