@@ -99,7 +99,7 @@ export class BluezScan {
     this.adapter = path;
   }
 
-  /** Starts a passive scan, and resolves once BlueZ has activated a monitor. */
+  /** Starts a passive scan. Resolves once BlueZ has activated a monitor, or the scan has ended. */
   async start(): Promise<void> {
     await this.check();
     await this.bus.subscribe(`sender='${BLUEZ}'`);
@@ -111,7 +111,8 @@ export class BluezScan {
     });
     const root = { signature: "o", body: [OWN_PATH] };
     await this.call(this.adapter, MONITORS, "RegisterMonitor", root);
-    await activated;
+    // A packet that crashes BlueZ can arrive as soon as the first monitor is registered.
+    await Promise.race([activated, this.bus.ended]);
   }
 
   /** Turns the adapter at this D-Bus path on or off. Rejects if its chip doesn't respond. */

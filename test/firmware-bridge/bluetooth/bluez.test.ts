@@ -17,7 +17,6 @@ import { MemoryFiles } from "../../support/fakes/sysfs.ts";
 import { ManualClock, ManualTimers } from "../../support/manual-time.ts";
 
 const require = createRequire(import.meta.url);
-const OWNER = ":1.1";
 const BTHOME = "0000fcd2-0000-1000-8000-00805f9b34fb";
 
 interface Wire {
@@ -49,6 +48,9 @@ class FakeBluez {
   readonly powerRequests: boolean[] = [];
   isPowered = true;
   canPowerOn = true;
+  crashesOnRegistering = false;
+  /** The unique name of BlueZ on the bus. Each new process gets another one. */
+  private owner = ":1.1";
   socket: Socket | undefined;
   readonly wire = require("@homebridge/dbus-native/lib/message.js") as Wire;
 
@@ -74,14 +76,21 @@ class FakeBluez {
   }
 
   send(message: BusMessage): void {
-    this.socket?.write(this.wire.marshall({ serial: 1, sender: OWNER, ...message }));
+    this.socket?.write(this.wire.marshall({ serial: 1, sender: this.owner, ...message }));
+  }
+
+  /** Ends BlueZ without a goodbye, so that only the bus announces it, and starts a new process. */
+  crash(): void {
+    const content = { signature: "sss", body: ["org.bluez", this.owner, ""] };
+    this.send({ ...content, sender: "org.freedesktop.DBus", member: "NameOwnerChanged" });
+    this.owner += "1";
   }
 
   packet(device: number): void {
     this.send({ member: "DeviceFound", signature: "o", body: [`/${device}`] });
   }
 
-  change(device: number, property: unknown, sender = OWNER): void {
+  change(device: number, property: unknown, sender = this.owner): void {
     const content = { signature: "sa{sv}", body: ["org.bluez.Device1", [property]] };
     this.send({ ...content, sender, path: `/${device}`, member: "PropertiesChanged" });
   }
@@ -109,7 +118,10 @@ class FakeBluez {
       GetAll: { signature: "a{sv}", body: [device] },
     }[member];
     this.send({ ...content, type: 2, replySerial: serial });
-    if (member === "RegisterMonitor") this.send({ member: "Activate" });
+    if (member !== "RegisterMonitor") return;
+
+    if (this.crashesOnRegistering) this.crash();
+    else this.send({ member: "Activate" });
   }
 }
 
@@ -228,6 +240,30 @@ test("scanning restarts after a long silence, and after an unreadable message", 
   await until(() => bluez.socket?.destroyed === true);
   timers.advance(5_000);
   await works(3);
+});
+
+test("scanning resumes 5 s after each crash of BlueZ, without reporting a fault", async (t) => {
+  const { bluez, timers, said, works } = await startScanning(t);
+  const timersSet = t.mock.method(timers, "set");
+  const retries = () => timersSet.mock.calls.filter((call) => call.arguments[0] === 5_000).length;
+  const retry = async (count: number) => {
+    await until(() => retries() === count);
+    assert.deepEqual(said, []);
+    timers.advance(5_000);
+  };
+
+  bluez.crash();
+  await retry(1);
+  await works(2);
+
+  // The sender of the long advertisement is still in range when the next scan starts.
+  bluez.crashesOnRegistering = true;
+  bluez.crash();
+  await retry(2);
+  await until(() => bluez.count("RegisterMonitor") === 3);
+  bluez.crashesOnRegistering = false;
+  await retry(3);
+  await works(4);
 });
 
 test("the adapter is turned off and on once if a new scan is silent too", async (t) => {

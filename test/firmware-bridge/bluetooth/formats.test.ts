@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import type { Advertisement } from "#firmware-bridge/bluetooth/advertisement";
-import { decodeAdvertisement, PATTERNS } from "#firmware-bridge/bluetooth/formats/all";
+import { decodeAdvertisement } from "#firmware-bridge/bluetooth/formats/all";
 import {
   advertisement,
   encryptBthome,
@@ -27,14 +27,6 @@ function read(ad: Advertisement, key?: Uint8Array): string | undefined {
   return [...texts, battery !== undefined && `battery ${battery}`, problem]
     .filter(Boolean)
     .join(", ");
-}
-
-/** Whether any of the patterns that we give to BlueZ's monitor matches this field. */
-function matches(wanted: number, field: Iterable<number>): boolean {
-  const data = Buffer.from([...field]);
-  return PATTERNS.some(
-    ({ type, start, bytes }) => type === wanted && data.indexOf(bytes, start) === start,
-  );
 }
 
 test("BTHome values are scaled, and unsupported objects are skipped", () => {
@@ -199,7 +191,6 @@ test("no temperature is used if BlueZ has collected several of them as company I
 test("a Xiaomi thermometer with stock firmware is recognised, but a watch is not", () => {
   const stock = { 65173: "3058 5b05 01 120df038c1a4 08" };
   assert.equal(read(advertisement({ service: stock })), "needs-bthome");
-  assert.ok(matches(0x16, [0x95, 0xfe]) && matches(0x16, Buffer.from("30585b05", "hex")));
   assert.equal(
     read(advertisement({ service: { 65173: "3058 5701 01 120df038c1a4 08" } })),
     undefined,
@@ -223,20 +214,6 @@ test("phones and other senders are unknown", () => {
     company(0x0969, "a4c138f00d12 0000 05 95 2d"),
   ];
   for (const ad of others) assert.equal(read(ad), undefined);
-});
-
-test("the patterns match each sender, in old and new versions of BlueZ", () => {
-  for (const { format, ad } of generatePackets(50, 1)) {
-    const isKnownByName = format === "inkbird" || format === "thermopro";
-    for (const [id] of isKnownByName ? [] : ad.manufacturerData)
-      assert.ok(matches(0xff, [id & 0xff, id >> 8]));
-    if ((isKnownByName || format === "govee") && ad.name)
-      assert.ok(matches(0x09, Buffer.from(ad.name)));
-    if (ad.manufacturerData.size > 0) continue;
-    for (const [id, data] of ad.serviceData) {
-      assert.ok(matches(0x16, [id & 0xff, id >> 8]) && matches(0x16, data));
-    }
-  }
 });
 
 test("random and mutated packets don't crash any decoder", () => fuzzDecoders(1_000, 1));

@@ -6,12 +6,12 @@ import { ARANET_ID, decodeAranet } from "./aranet.ts";
 import { BTHOME_HEADERS, BTHOME_UUID, decodeBthome } from "./bthome.ts";
 import type { Decoded } from "./format.ts";
 import { decodeGovee, GOVEE_NEW_ID, GOVEE_OLD_ID } from "./govee.ts";
-import { decodeInkbird, INKBIRD_NAMES } from "./inkbird.ts";
+import { decodeInkbird, INKBIRD_LAST_BYTE, INKBIRD_NAMES } from "./inkbird.ts";
 import { decodePvvx, PVVX_MAKERS, PVVX_UUID } from "./pvvx.ts";
 import { decodeQingping, QINGPING_HEADERS, QINGPING_UUID } from "./qingping.ts";
 import { decodeRuuvi, RUUVI_ID } from "./ruuvi.ts";
 import { decodeSwitchbot, NORDIC_ID, SWITCHBOT_ID } from "./switchbot.ts";
-import { decodeThermopro, THERMOPRO_NAMES } from "./thermopro.ts";
+import { decodeThermopro, THERMOPRO_HEADER, THERMOPRO_NAMES } from "./thermopro.ts";
 import { decodeXiaomi, XIAOMI_MODELS, XIAOMI_UUID } from "./xiaomi.ts";
 
 export type { Decoded };
@@ -55,13 +55,18 @@ const serviceDataAt = (start: number, ...bytes: number[]) => ({
   ...pattern(SERVICE_DATA, ...bytes),
   start,
 });
+const manufacturerDataAt = (start: number, ...bytes: number[]) => ({
+  ...pattern(MANUFACTURER_DATA, ...bytes),
+  start,
+});
 
 /**
  * The patterns that select which packets BlueZ reports. Each has the type of an advertisement
  * field, and the bytes that the field must contain at offset `start`.
  *
  * Service data needs two sets of patterns. BlueZ up to 5.68 compares the service's UUID, while
- * later versions compare the data that follows it (bluez/bluez#1176).
+ * later versions compare the data that follows it (bluez/bluez#1176). Those later versions never
+ * match a name (bluez/bluez#652), so every model also needs a pattern for its data.
  */
 export const PATTERNS: readonly { type: number; start: number; bytes: Uint8Array }[] = [
   ...COMPANIES.map((id) => pattern(MANUFACTURER_DATA, ...littleEndian(id))),
@@ -73,6 +78,10 @@ export const PATTERNS: readonly { type: number; start: number; bytes: Uint8Array
   // address, and the pvvx format with the reversed address, which puts them at offset 3.
   ...PVVX_MAKERS.flatMap((id) => [serviceDataAt(0, ...id), serviceDataAt(3, ...[...id].reverse())]),
   ...[...XIAOMI_MODELS.keys()].map((id) => serviceDataAt(2, ...littleEndian(id))),
+  // These two makers have no company id. Other senders match a single byte by chance, so the
+  // decoders also check the name.
+  manufacturerDataAt(0, THERMOPRO_HEADER),
+  ...INKBIRD_LAST_BYTE.values.map((byte) => manufacturerDataAt(INKBIRD_LAST_BYTE.offset, byte)),
   ...[...INKBIRD_NAMES, ...THERMOPRO_NAMES].map((name) => pattern(NAME, ...Buffer.from(name))),
   // Also match Govee sensors by name. BlueZ 5.66 only compares the last manufacturer data, which in
   // their case is an iBeacon.

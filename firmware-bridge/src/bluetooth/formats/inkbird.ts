@@ -8,6 +8,11 @@ import { climate, type Decoder, dataWithId } from "./format.ts";
 
 /** The names that the models with and without a humidity sensor advertise, respectively. */
 export const INKBIRD_NAMES = ["sps", "tps"];
+/**
+ * The last byte is the only one that doesn't change with the readings. Public captures of both
+ * models have these two values.
+ */
+export const INKBIRD_LAST_BYTE = { offset: 8, values: [0x06, 0x08] };
 const NO_HUMIDITY = [0, 0xffff];
 
 export const decodeInkbird: Decoder = ({ name = "", manufacturerData }) => {

@@ -14,7 +14,7 @@ const BATTERY = 0x02;
 /** The models that only send when something changes, by their ids. */
 const EVENT_MODELS: Readonly<Record<number, string>> = { 4: "door sensor", 18: "motion sensor" };
 /** The model ids of thermometers, clocks and air monitors. */
-const CLIMATE_MODELS = [1, 7, 9, 12, 14, 15, 16, 21, 22, 24, 30, 36, 38, 51, 79, 82, 93, 98];
+const CLIMATE_MODELS = [1, 7, 9, 12, 14, 15, 16, 21, 22, 24, 30, 36, 38, 51, 58, 79, 82, 93, 98];
 
 export const decodeQingping: Decoder = ({ serviceData }) => {
   const data = dataOf(serviceData, QINGPING_UUID);

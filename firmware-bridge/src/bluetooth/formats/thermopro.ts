@@ -6,6 +6,8 @@
 import { climate, type Decoder, dataWithId, failed } from "./format.ts";
 
 export const THERMOPRO_NAMES = ["TP35", "TP39"];
+/** The first byte of every model's packets. */
+export const THERMOPRO_HEADER = 0xc2;
 const MODEL_IN_NAME = /^TP3[59]\dS?/;
 /** The percentages for the three levels that a sensor reports: empty, half and full. */
 const BATTERY_LEVELS = [1, 50, 100];
