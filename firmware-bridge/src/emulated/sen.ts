@@ -17,6 +17,7 @@ const COMMAND = {
   setAltitude: 0x6736,
   getProductName: 0xd014,
   readDeviceStatus: 0xd206,
+  readAndClearDeviceStatus: 0xd210,
 } as const;
 
 const INTERVAL_MS: Millis = 1_000;
@@ -24,6 +25,8 @@ const BUSY_MS = { usual: 20, start: 50, stopSen5x: 160, stopSen66: 1_400 } as co
 const WARM_UP_MS = { co2: 6_000, nox: 11_000, dust: 30_000, voc: 45_000 } as const;
 const UNKNOWN = { signed: 0x7fff, unsigned: 0xffff } as const;
 const FAN_ERROR = 0x0010;
+/** The module takes a moment to notice a blocked fan again after its status was cleared. */
+const FAN_CHECK_MS: Millis = 2_000;
 
 /**
  * A module that has just been powered on. It refuses every transfer while it executes a command.
@@ -37,6 +40,9 @@ export class EmulatedSen implements EmulatedChip {
   private readyMs: Millis = Infinity;
   private busyUntilMs: Millis = 0;
   private response: number[] = [];
+  /** Error flags are sticky, which means that they stay set until a command clears them. */
+  private errors = 0;
+  private clearedMs: Millis = 0;
 
   constructor(
     private readonly model: string,
@@ -54,6 +60,7 @@ export class EmulatedSen implements EmulatedChip {
     const nowMs = this.clock.monotonicMs();
     if (nowMs < this.busyUntilMs) refuse();
 
+    if (this.isFanBlocked && nowMs - this.clearedMs >= FAN_CHECK_MS) this.errors |= FAN_ERROR;
     this.response = this.execute((high << 8) | low, argument, nowMs);
     this.busyUntilMs = Math.max(this.busyUntilMs, nowMs + BUSY_MS.usual);
   }
@@ -80,7 +87,9 @@ export class EmulatedSen implements EmulatedChip {
       case COMMAND.getProductName:
         return splitIntoWords(Buffer.from(this.model.padEnd(32, "\0")));
       case COMMAND.readDeviceStatus:
-        return [0, this.isFanBlocked ? FAN_ERROR : 0];
+        return [0, this.errors];
+      case COMMAND.readAndClearDeviceStatus:
+        return [0, this.clearErrors(nowMs)];
     }
 
     // The remaining commands are the SEN66's CO₂ settings. We verify their checksum, but they have
@@ -88,6 +97,14 @@ export class EmulatedSen implements EmulatedChip {
     if (!isSen66 || !this.acceptsCo2Setting(command)) refuse();
     checkWord(argument);
     return [];
+  }
+
+  /** Returns the flags as they were before. */
+  private clearErrors(nowMs: Millis): number {
+    const { errors } = this;
+    if (errors !== 0) this.clearedMs = nowMs;
+    this.errors = 0;
+    return errors;
   }
 
   private acceptsCo2Setting(command: number): boolean {

@@ -121,17 +121,28 @@ test("an SCD30 survives stretching the clock, and its settings are only stored o
   );
 });
 
-test("a blocked fan is reported instead of clean air", async () => {
-  const { clock, timers, bus, driver, measure } = connect("sen55");
-  const chip = new EmulatedSen("SEN55", () => AIR, clock);
-  chip.isFanBlocked = true;
-  bus.plugIn(0x69, chip);
-  await measure();
-  timers.advance(3 * MINUTE_MS);
+for (const model of ["sen55", "sen66"] as const) {
+  test(`the ${model} reports a blocked fan instead of clean air, until it runs again`, async () => {
+    const { clock, timers, bus, driver, measure } = connect(model);
+    const chip = new EmulatedSen(model.toUpperCase(), () => AIR, clock);
+    chip.isFanBlocked = true;
+    bus.plugIn(CHIP_ADDRESSES[model], chip);
+    await measure();
+    timers.advance(3 * MINUTE_MS);
 
-  assert.deepEqual(await measure(), { ...CLIMATE, voc: 180 });
-  assert.match(englishOf(driver.missing()[0]?.reason ?? ""), /fan/);
-});
+    // The second measurement comes before the module has set its flag again.
+    for (const _ of [1, 2]) {
+      const { pm25, pm10, voc } = await measure();
+      assert.deepEqual([pm25, pm10, voc], [undefined, undefined, 180]);
+      assert.match(englishOf(driver.missing()[0]?.reason ?? ""), /fan/);
+    }
+
+    chip.isFanBlocked = false;
+    timers.advance(MINUTE_MS);
+    assert.deepEqual(await measure(), { ...MODELS[model].first, ...MODELS[model].later });
+    assert.deepEqual(driver.missing(), []);
+  });
+}
 
 test("related Sensirion chips aren't mistaken for a supported model", async () => {
   const { clock, bus, measure, scan } = connect("sen66");

@@ -206,12 +206,17 @@ test("an SCD4x gives 500 ppm, 25 °C and 37 % for the datasheet's example", asyn
   // The datasheet's example of an altitude (3.6.3).
   assert.deepEqual(written.slice(0, 3), ["3f86", "2427079e09", "21b1"]);
 
-  answers.set("e4b8", [...wordWithCrc(0x8000)]);
-  await assert.rejects(fixture.finish(driver.measure()), /isn't sending any data/);
+  const countStartsAfter = async (failures: number) => {
+    answers.set("e4b8", [...wordWithCrc(0x8000)]);
+    for (let failure = 0; failure < failures; failure++)
+      await assert.rejects(fixture.finish(driver.measure()), /isn't sending any data/);
 
-  answers.set("e4b8", [0x80, 0x06, 0x04]);
-  await fixture.finish(driver.measure());
-  assert.equal(written.filter((line) => line === "21b1").length, 2, "set up again after a failure");
+    answers.set("e4b8", [0x80, 0x06, 0x04]);
+    await fixture.finish(driver.measure());
+    return written.filter((line) => line === "21b1").length;
+  };
+  assert.equal(await countStartsAfter(1), 1, "one failure doesn't interrupt the self-calibration");
+  assert.equal(await countStartsAfter(2), 2, "the chip is set up again after two in a row");
 });
 
 test("the SCD4x driver sends its settings and the air pressure, and drops 0 ppm of CO₂", async () => {

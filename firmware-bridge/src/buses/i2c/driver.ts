@@ -88,7 +88,15 @@ export function wordsOf(answer: Uint8Array): number[] {
   return words;
 }
 
-/** How long to wait for a response. The slowest is the SHT4x, when asked for its serial number. */
+/** Node.js counts time in whole milliseconds, on a coarse clock, so its timers can fire early. */
+const TIMER_EARLY_MS_MAX: Millis = 2;
+
+/** Waits until a chip has had at least `busyMs`, the time that its maker specifies for a command. */
+export function waitForChip(timers: Timers, busyMs: Millis): Promise<void> {
+  return pause(timers, busyMs + TIMER_EARLY_MS_MAX);
+}
+
+/** How long Sensirion's drivers wait for an SHT3x's status, and for an SHT4x's serial number. */
 const ANSWER_MS: Millis = 10;
 
 /**
@@ -101,7 +109,7 @@ export async function answersWithWord(
   { bus, timers }: I2cAccess,
 ): Promise<boolean> {
   await bus.write(address, command);
-  await pause(timers, ANSWER_MS);
+  await waitForChip(timers, ANSWER_MS);
   const answer = await bus.read(address, 3);
   return crc8(answer.subarray(0, 2)) === answer[2];
 }

@@ -5,7 +5,7 @@
 import { diagnose } from "#base/problems/diagnoses";
 import { pause } from "#base/time/deadline";
 import type { Millis } from "#base/time/time";
-import { crc8, type I2cAccess, type IdentifiedChip, wordsOf, wordWithCrc } from "./driver.ts";
+import { crc8, type I2cAccess, type IdentifiedChip, waitForChip, wordsOf, wordWithCrc } from "./driver.ts";
 import { I2cError } from "./port.ts";
 
 /** The slowest chip, the SCD4x, has a measurement every 5 s. We give up after twice that time. */
@@ -86,7 +86,7 @@ export class SensirionChip {
     if (this.isClosed) throw new Error("closed");
 
     await this.access.bus.write(this.address, Uint8Array.from(bytes));
-    if (busyMs > 0) await pause(this.access.timers, busyMs);
+    if (busyMs > 0) await waitForChip(this.access.timers, busyMs);
   }
 }
 

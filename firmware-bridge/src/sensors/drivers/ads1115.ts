@@ -4,9 +4,8 @@
 import { diagnose } from "#base/problems/diagnoses";
 import { DiagnosisError } from "#base/problems/diagnosis";
 import type { Kind } from "#base/readings/kind";
-import { pause } from "#base/time/deadline";
 import type { Clock, Millis } from "#base/time/time";
-import type { I2cAccess, I2cPlace, IdentifiedChip } from "../../buses/i2c/driver.ts";
+import { type I2cAccess, type I2cPlace, type IdentifiedChip, waitForChip } from "../../buses/i2c/driver.ts";
 import type { Measurement, PolledDriver } from "../polled-sensor.ts";
 import { ADS1115_GAINS } from "./ads1115-gains.ts";
 
@@ -75,10 +74,26 @@ export class Ads1115Driver implements PolledDriver {
   }
 
   private async sampleOnce(): Promise<number> {
+    // The chip ignores a start while it is converting, for example just after measuring sound on
+    // another input. We would then read that input's result (datasheet, "Config register").
+    if (!(await this.isIdle())) {
+      await this.configure(MODE_ONCE | RATE_128_SPS);
+      await this.waitUntilIdle();
+    }
+
     await this.configure(START_ONCE | MODE_ONCE | RATE_128_SPS);
+    await this.waitUntilIdle();
+    return this.readVolts();
+  }
+
+  private async isIdle(): Promise<boolean> {
+    return ((await this.readWord(CONFIG)) & IDLE) !== 0;
+  }
+
+  private async waitUntilIdle(): Promise<void> {
     for (let poll = 0; poll < READY_POLLS_MAX; poll++) {
-      await pause(this.access.timers, CONVERSION_MS);
-      if (((await this.readWord(CONFIG)) & IDLE) !== 0) return this.readVolts();
+      await waitForChip(this.access.timers, CONVERSION_MS);
+      if (await this.isIdle()) return;
     }
     throw new DiagnosisError(diagnose("chip-unfinished", { chip: "ADS1115" }));
   }
@@ -88,7 +103,7 @@ export class Ads1115Driver implements PolledDriver {
     const { clock, timers } = this.access;
     // Without `MODE_ONCE`, the chip converts continuously, until the `finally` block stops it.
     await this.configure(RATE_860_SPS);
-    await pause(timers, CONVERSION_MS);
+    await waitForChip(timers, CONVERSION_MS);
 
     const endMs = clock.monotonicMs() + this.config.windowMs;
     const samples: number[] = [];

@@ -3,13 +3,13 @@
 
 import { diagnose } from "#base/problems/diagnoses";
 import { DiagnosisError } from "#base/problems/diagnosis";
-import { pause } from "#base/time/deadline";
 import type { Millis } from "#base/time/time";
 import {
   checkedBytes,
   type I2cAccess,
   type I2cPlace,
   type IdentifiedChip,
+  waitForChip,
 } from "../../buses/i2c/driver.ts";
 import type { Measurement, PolledDriver } from "../polled-sensor.ts";
 
@@ -49,15 +49,19 @@ export class Aht20Driver implements PolledDriver {
     const [status = 0] = await bus.read(address, 1);
     if ((status & CALIBRATED) === 0) {
       await bus.write(address, LOAD_CALIBRATION);
-      await pause(timers, LOAD_MS);
+      await waitForChip(timers, LOAD_MS);
     }
 
     await bus.write(address, MEASURE);
     for (let waits = 0; waits < WAITS_MAX; waits++) {
-      await pause(timers, MEASURE_MS);
+      await waitForChip(timers, MEASURE_MS);
       const answer = await bus.read(address, ANSWER_BYTES);
-      if (((answer[0] ?? 0) & BUSY) === 0)
-        return decodeMeasurement(Buffer.from(checkedBytes(answer)));
+      if (((answer[0] ?? 0) & BUSY) !== 0) continue;
+
+      const values = decodeMeasurement(Buffer.from(checkedBytes(answer)));
+      // These chips sometimes return a humidity of exactly 0, which isn't a real measurement.
+      if (!values.some(({ kind, value }) => kind === "humidity" && value === 0)) return values;
+      await bus.write(address, MEASURE);
     }
     throw new DiagnosisError(diagnose("chip-unfinished", { chip: "AHT20" }));
   }

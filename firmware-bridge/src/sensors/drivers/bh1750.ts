@@ -1,9 +1,8 @@
 // The I2C driver for the ROHM BH1750 light sensor.
 
 import { diagnose } from "#base/problems/diagnoses";
-import { pause } from "#base/time/deadline";
 import type { Millis } from "#base/time/time";
-import type { I2cAccess, I2cPlace, IdentifiedChip } from "../../buses/i2c/driver.ts";
+import { type I2cAccess, type I2cPlace, type IdentifiedChip, waitForChip } from "../../buses/i2c/driver.ts";
 import type { Measurement, PolledDriver } from "../polled-sensor.ts";
 
 /** One measurement with a resolution of 1 lx. The chip powers down after it. */
@@ -59,7 +58,7 @@ export class Bh1750Driver implements PolledDriver {
     const { bus, timers } = this.access;
     for (const command of SET_DEFAULT_TIME) await bus.write(address, command);
     await bus.write(address, MEASURE_ONCE);
-    await pause(timers, MEASURE_MS);
+    await waitForChip(timers, MEASURE_MS);
 
     const [high = 0, low = 0] = await bus.read(address, 2);
     return [{ kind: "light", value: ((high << 8) | low) / COUNTS_PER_LUX }];

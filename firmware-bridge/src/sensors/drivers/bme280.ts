@@ -9,9 +9,8 @@ import type BME280 from "bme280-sensor";
 import type { PackageBus } from "bme280-sensor";
 import { diagnose } from "#base/problems/diagnoses";
 import { type Diagnosis, DiagnosisError } from "#base/problems/diagnosis";
-import { pause } from "#base/time/deadline";
 import type { Millis } from "#base/time/time";
-import type { I2cAccess, I2cPlace, IdentifiedChip } from "../../buses/i2c/driver.ts";
+import { type I2cAccess, type I2cPlace, type IdentifiedChip, waitForChip } from "../../buses/i2c/driver.ts";
 import { hexOf, type I2cBus } from "../../buses/i2c/port.ts";
 import { nativeModule } from "../../buses/native-module.ts";
 import { rounded } from "../filters/filter-stages.ts";
@@ -136,7 +135,7 @@ export class Bme280Driver implements PolledDriver {
     await bus.writeRegister(address, CONTROL, Uint8Array.of(FORCED_X4));
 
     for (let poll = 0; poll < MEASURING_POLLS_MAX; poll++) {
-      await pause(timers, MEASURE_MS);
+      await waitForChip(timers, MEASURE_MS);
       const [status = 0] = await bus.readRegister(address, STATUS, 1);
       if ((status & MEASURING) === 0) return;
     }

@@ -4,8 +4,8 @@
 import { diagnose } from "#base/problems/diagnoses";
 import { DiagnosisError } from "#base/problems/diagnosis";
 import type { Millis } from "#base/time/time";
-import type { I2cAccess, I2cPlace, IdentifiedChip } from "../../buses/i2c/driver.ts";
-import { findPressure, SensirionChip } from "../../buses/i2c/sensirion.ts";
+import { type I2cAccess, type I2cPlace, type IdentifiedChip, waitForChip } from "../../buses/i2c/driver.ts";
+import { findPressure, ignoreRefusal, measureWithSetUp, SensirionChip } from "../../buses/i2c/sensirion.ts";
 import type { Measurement, MissingKind, PolledDriver } from "../polled-sensor.ts";
 
 /** Commands (datasheet, table 9). */
@@ -35,11 +35,20 @@ export interface ScdConfig extends I2cPlace {
 }
 
 export class Scd4xDriver implements PolledDriver {
-  private state: "unknown" | "measuring" = "unknown";
+  private isStarted = false;
   private readonly chip: SensirionChip;
   private hasCo2 = true;
   /** The air pressure that we last sent to the chip, in hPa. */
   private pressure: number | undefined;
+
+  /**
+   * Takes a measurement. A single failure doesn't restart the chip, because its self-calibration
+   * only counts periods of four hours without an interruption.
+   */
+  readonly measure = measureWithSetUp(
+    () => this.setUp(),
+    () => this.read(),
+  );
 
   constructor(
     private readonly config: ScdConfig,
@@ -60,38 +69,18 @@ export class Scd4xDriver implements PolledDriver {
     return this.hasCo2 ? [] : [{ kind: "co2", reason: diagnose("scd4x-no-co2") }];
   }
 
-  async measure(): Promise<readonly Measurement[]> {
-    try {
-      if (this.state === "unknown") await this.setUp();
-      await this.setPressure();
-
-      let [co2 = 0, temperature = 0, humidity = 0] = await this.sample();
-      // The first sample after starting may lack a CO2 value.
-      if (co2 === 0) [co2 = 0, temperature = 0, humidity = 0] = await this.sample();
-      this.hasCo2 = co2 > 0;
-
-      // Datasheet, 3.5.2.
-      return [
-        ...(this.hasCo2 ? [{ kind: "co2", value: co2 } as const] : []),
-        { kind: "temperature", value: -45 + (175 * temperature) / 65_535 },
-        { kind: "humidity", value: (100 * humidity) / 65_535 },
-      ];
-    } catch (error) {
-      this.state = "unknown";
-      throw error;
-    }
-  }
-
   async close(): Promise<void> {
     // Send the stop before `chip.close()`, which refuses all further commands.
-    const stopping = this.state === "measuring" ? this.chip.send(STOP, 0) : undefined;
+    const stopping = this.isStarted ? this.chip.send(STOP, 0) : undefined;
     this.chip.close();
     await stopping?.catch(() => {});
   }
 
   private async setUp(): Promise<void> {
     // After we restart, the chip may still be measuring, in which case it rejects these settings.
-    await this.chip.send(STOP, STOP_MS);
+    // It refuses this command too if it is still busy with the stop from a previous driver.
+    await this.chip.send(STOP, 0).catch(ignoreRefusal);
+    await waitForChip(this.access.timers, STOP_MS);
 
     const { altitude, temperatureOffset, selfCalibration } = this.config;
     if (altitude !== undefined) await this.chip.set(SET_ALTITUDE, altitude);
@@ -103,7 +92,23 @@ export class Scd4xDriver implements PolledDriver {
 
     await this.chip.send(START, 0);
     this.pressure = undefined;
-    this.state = "measuring";
+    this.isStarted = true;
+  }
+
+  private async read(): Promise<readonly Measurement[]> {
+    await this.setPressure();
+
+    let [co2 = 0, temperature = 0, humidity = 0] = await this.sample();
+    // The first sample after starting may lack a CO2 value.
+    if (co2 === 0) [co2 = 0, temperature = 0, humidity = 0] = await this.sample();
+    this.hasCo2 = co2 > 0;
+
+    // Datasheet, 3.5.2.
+    return [
+      ...(this.hasCo2 ? [{ kind: "co2", value: co2 } as const] : []),
+      { kind: "temperature", value: -45 + (175 * temperature) / 65_535 },
+      { kind: "humidity", value: (100 * humidity) / 65_535 },
+    ];
   }
 
   /** Tells the chip the air pressure, if another sensor on this Pi measures it. */

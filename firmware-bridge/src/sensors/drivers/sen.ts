@@ -19,15 +19,15 @@ const STOP = 0x0104;
 const IS_READY = 0x0202;
 const READ_PRODUCT_TYPE = 0xd002;
 const READ_PRODUCT_NAME = 0xd014;
-const READ_STATUS = 0xd206;
+/** An error flag stays set after its cause has gone, until this command clears it. */
+const READ_AND_CLEAR_STATUS = 0xd210;
 /** Only the SEN66 has these settings. It forgets them when it loses power. */
 const SET_SELF_CALIBRATION = 0x6711;
 const SET_PRESSURE = 0x6720;
 const SET_ALTITUDE = 0x6736;
 
-/** The modules need 20 ms and 50 ms. The rest is a margin for timers that fire early. */
-const COMMAND_MS: Millis = 25;
-const START_MS: Millis = 55;
+const COMMAND_MS: Millis = 20;
+const START_MS: Millis = 50;
 /** Dust readings are wrong until the fan has produced a steady flow of air. */
 const DUST_WARM_UP_MS: Millis = 30_000;
 /** Until then, a missing value isn't a fault. The slowest, the VOC index, takes about a minute. */
@@ -100,6 +100,8 @@ abstract class SenDriver implements PolledDriver {
   private kinds: readonly Field[] = [];
   private faults: readonly MissingKind[] = [];
   private startedMs: Millis = 0;
+  /** When the module last started, or last reported an error that affects dust. */
+  private dustInterruptedMs: Millis = 0;
   /** The air pressure that the module knows, in hPa. */
   private pressure: number | undefined;
 
@@ -149,6 +151,7 @@ abstract class SenDriver implements PolledDriver {
 
     await chip.send(START, START_MS);
     this.startedMs = this.access.clock.monotonicMs();
+    this.dustInterruptedMs = this.startedMs;
     this.pressure = undefined;
   }
 
@@ -161,15 +164,18 @@ abstract class SenDriver implements PolledDriver {
       throw new DiagnosisError(diagnose("air-sensor-no-data", { name }));
     }
     const bytes = await chip.readBytes(readCommand, words);
-    const [, status = 0] = await chip.readWords(READ_STATUS, 2);
+    const [, status = 0] = await chip.readWords(READ_AND_CLEAR_STATUS, 2);
 
-    const runningMs = this.access.clock.monotonicMs() - this.startedMs;
-    const hasDust = runningMs >= DUST_WARM_UP_MS && (status & DUST_ERRORS) === 0;
+    // A fan that runs again needs another warm-up. That also gives the module time to set the flag
+    // again if the error has remained.
+    const nowMs = this.access.clock.monotonicMs();
+    if ((status & DUST_ERRORS) !== 0) this.dustInterruptedMs = nowMs;
+    const hasDust = nowMs - this.dustInterruptedMs >= DUST_WARM_UP_MS;
     const values = kinds
       .filter((kind) => !DUST_FIELDS.includes(kind) || hasDust)
       .flatMap((kind) => decodeField(bytes, kind) ?? []);
 
-    const expected = runningMs < WARM_UP_MS ? [] : kinds;
+    const expected = nowMs - this.startedMs < WARM_UP_MS ? [] : kinds;
     this.faults = expected
       .filter((kind) => !values.some((value) => value.kind === kind))
       .map((kind) => ({ kind, reason: explainMissing(name, kind) }));

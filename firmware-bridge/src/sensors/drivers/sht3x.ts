@@ -1,13 +1,13 @@
 // The I2C driver for Sensirion's SHT30, SHT31 and SHT35 temperature and humidity sensors. Section
 // and table numbers refer to the datasheet.
 
-import { pause } from "#base/time/deadline";
 import type { Millis } from "#base/time/time";
 import {
   answersWithWord,
   type I2cAccess,
   type I2cPlace,
   type IdentifiedChip,
+  waitForChip,
   wordsOf,
 } from "../../buses/i2c/driver.ts";
 import type { Measurement, PolledDriver } from "../polled-sensor.ts";
@@ -43,13 +43,13 @@ export class Sht3xDriver implements PolledDriver {
     if (this.state === "unknown") {
       // Another program may have started periodic measurements. If not, this command may fail.
       await bus.write(address, STOP).catch(() => {});
-      await pause(timers, STOP_MS);
+      await waitForChip(timers, STOP_MS);
     }
 
     // Only a complete measurement proves that the chip is idle, because the stop may have been lost.
     this.state = "unknown";
     await bus.write(address, MEASURE);
-    await pause(timers, MEASURE_MS);
+    await waitForChip(timers, MEASURE_MS);
     const [temperature = 0, humidity = 0] = wordsOf(await bus.read(address, ANSWER_BYTES));
     this.state = "idle";
 

@@ -1,12 +1,12 @@
 // The I2C driver for Sensirion's SHT40, SHT41 and SHT45 temperature and humidity sensors.
 
-import { pause } from "#base/time/deadline";
 import type { Millis } from "#base/time/time";
 import {
   answersWithWord,
   type I2cAccess,
   type I2cPlace,
   type IdentifiedChip,
+  waitForChip,
   wordsOf,
 } from "../../buses/i2c/driver.ts";
 import type { Measurement, PolledDriver } from "../polled-sensor.ts";
@@ -32,7 +32,7 @@ export class Sht4xDriver implements PolledDriver {
   async measure(): Promise<readonly Measurement[]> {
     const { bus, timers } = this.access;
     await bus.write(this.place.address, MEASURE);
-    await pause(timers, MEASURE_MS);
+    await waitForChip(timers, MEASURE_MS);
     const answer = await bus.read(this.place.address, ANSWER_BYTES);
 
     // Datasheet, 4.6. Its formula for humidity reaches from -6 to 119 %.
