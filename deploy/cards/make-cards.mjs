@@ -179,8 +179,18 @@ function wifiOf({ wifi, "wifi-password": passwordFile, country }) {
   if (!/^[A-Z]{2}$/.test(country ?? "")) {
     throw new Mistake("The option --wifi also needs a country code, such as --country PT.");
   }
+  if (!isCountry(country)) {
+    throw new Mistake(
+      `"${country}" is not an ISO 3166 country code. Use a code such as PT, or GB for the United Kingdom.`,
+    );
+  }
   const password = text(passwordFile).replace(/\r?\n$/, "");
   return { name: wifi, password, country };
+}
+
+/** Whether a code is a country's. For any other code, such as UK, raspi-config leaves Wi-Fi off. */
+function isCountry(code) {
+  return !existsSync(ZONE_TABLE) || text(ZONE_TABLE).includes(`\n${code}\t`);
 }
 
 /**
@@ -260,17 +270,29 @@ function userData({ name, room }, { peer = [], user, key, deb, wifi, timeZone })
     runcmd: [
       // Raspberry Pi OS comes with SSH off. It starts first, in case the installation hangs.
       ["systemctl", "enable", "--now", "ssh"],
+      ...(wifi === undefined ? [] : turnOnWifi(wifi)),
       ["sh", `${ON_THE_PI}/install.sh`, `${ON_THE_PI}/${basename(deb)}`],
     ],
   };
 }
 
 /**
+ * Returns the commands that turn Wi-Fi on. Raspberry Pi OS comes with Wi-Fi off, and raspi-config
+ * turns it on when it sets the country. We then wait for a connection, because the installer may
+ * have to download packages.
+ */
+function turnOnWifi({ country }) {
+  return [
+    ["raspi-config", "nonint", "do_wifi_country", country],
+    ["nm-online", "--quiet", "--timeout", "60"],
+  ];
+}
+
+/**
  * Returns a second copy of the Wi-Fi connection, as a keyfile (see nm-settings-keyfile(5)).
  *
  * Raspberry Pi OS keeps the connection from "network-config" in /etc/netplan, where a power cut can
- * leave it empty (raspberrypi/trixie-feedback#99). NetworkManager then uses this copy. We still
- * need "network-config", because a keyfile can't set the Wi-Fi country.
+ * leave it empty (raspberrypi/trixie-feedback#99). NetworkManager then uses this copy.
  */
 function wifiFallbackOf({ name, password }) {
   const content = `[connection]

@@ -93,6 +93,26 @@ test("special characters in the Wi-Fi settings and the SSH key are preserved", (
   assert.ok(lines.includes("psk=\\s\"p:a#s\\\\s'\\sé"));
 });
 
+test("Wi-Fi, which is off in Raspberry Pi OS, is turned on before the installation", (context) => {
+  const { put, out, make } = cardMaker(context);
+  const wifi = ["--wifi", "Office", "--wifi-password", put("wifi", "password\n")];
+  const made = make(EXAMPLE_TABLE, ...wifi, "--country", "NO");
+  assert.equal(made.status, 0, made.stderr);
+
+  const [, country, ...later] = userDataIn(join(out, "hall-pi")).runcmd;
+  assert.deepEqual(country, ["raspi-config", "nonint", "do_wifi_country", "NO"]);
+  assert.deepEqual(
+    later.map(([program]) => program),
+    ["nm-online", "sh"],
+  );
+
+  for (const code of ["UK", "EU", "XX"]) {
+    const { status, stderr } = make(EXAMPLE_TABLE, ...wifi, "--country", code);
+    assert.equal(status, 1, code);
+    assert.match(stderr, /not an ISO 3166 country code/);
+  }
+});
+
 test("the Pis get this computer's time zone, unless another one is chosen", (context) => {
   const { out, make } = cardMaker(context);
   const zoneWith = (...args: readonly string[]) => {

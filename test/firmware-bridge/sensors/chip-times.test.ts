@@ -60,15 +60,16 @@ function connect(
 const scd4x = () =>
   connect((clock) => new EmulatedScd4x(air, clock), { "3f86": 500, e4b8: 1, ec05: 1 });
 
-const CHIPS: Readonly<Record<string, [I2cDriverClass<object>, () => ReturnType<typeof connect>]>> = {
-  SCD4x: [Scd4xDriver, scd4x],
-  SEN55: [Sen5xDriver, () => connect((clock) => new EmulatedSen("SEN55", air, clock))],
-  SEN66: [Sen66Driver, () => connect((clock) => new EmulatedSen("SEN66", air, clock))],
-  SHT3x: [Sht3xDriver, () => connect(() => sht3x(air), { "3093": 1, "2400": 16 })],
-  SHT4x: [Sht4xDriver, () => connect(() => sht4x(air), { fd: 10 })],
-  AHT20: [Aht20Driver, () => connect(() => aht20(air), { be08: 10, ac33: 80 })],
-  BH1750: [Bh1750Driver, () => connect(() => bh1750(() => 300), { "20": 180 })],
-};
+const CHIPS: Readonly<Record<string, [I2cDriverClass<object>, () => ReturnType<typeof connect>]>> =
+  {
+    SCD4x: [Scd4xDriver, scd4x],
+    SEN55: [Sen5xDriver, () => connect((clock) => new EmulatedSen("SEN55", air, clock))],
+    SEN66: [Sen66Driver, () => connect((clock) => new EmulatedSen("SEN66", air, clock))],
+    SHT3x: [Sht3xDriver, () => connect(() => sht3x(air), { "3093": 1, "2400": 16 })],
+    SHT4x: [Sht4xDriver, () => connect(() => sht4x(air), { fd: 10 })],
+    AHT20: [Aht20Driver, () => connect(() => aht20(air), { be08: 10, ac33: 80 })],
+    BH1750: [Bh1750Driver, () => connect(() => bh1750(() => 300), { "20": 180 })],
+  };
 
 for (const [name, [Driver, connectChip]] of Object.entries(CHIPS)) {
   test(`the ${name} gets the time that it needs, even if timers fire early`, async () => {

@@ -74,7 +74,9 @@ test("a disconnected chip stops responding, and its driver sets it up again late
     const before = await fixture.finish(driver.measure());
 
     board.update({ ...BOTH_CHIPS, chips: [] });
-    await assert.rejects(fixture.finish(driver.measure()), { reason: "no answer" });
+    // A driver takes a single failure for a bad transfer, and two for a loss of power.
+    for (const _ of [1, 2])
+      await assert.rejects(fixture.finish(driver.measure()), { reason: "no answer" });
 
     board.update(BOTH_CHIPS);
     assert.deepEqual(await fixture.finish(driver.measure()), before);

@@ -5,7 +5,14 @@
 import { diagnose } from "#base/problems/diagnoses";
 import { pause } from "#base/time/deadline";
 import type { Millis } from "#base/time/time";
-import { crc8, type I2cAccess, type IdentifiedChip, waitForChip, wordsOf, wordWithCrc } from "./driver.ts";
+import {
+  crc8,
+  type I2cAccess,
+  type IdentifiedChip,
+  waitForChip,
+  wordsOf,
+  wordWithCrc,
+} from "./driver.ts";
 import { I2cError } from "./port.ts";
 
 /** The slowest chip, the SCD4x, has a measurement every 5 s. We give up after twice that time. */

@@ -5,7 +5,12 @@ import { diagnose } from "#base/problems/diagnoses";
 import { DiagnosisError } from "#base/problems/diagnosis";
 import type { Kind } from "#base/readings/kind";
 import type { Clock, Millis } from "#base/time/time";
-import { type I2cAccess, type I2cPlace, type IdentifiedChip, waitForChip } from "../../buses/i2c/driver.ts";
+import {
+  type I2cAccess,
+  type I2cPlace,
+  type IdentifiedChip,
+  waitForChip,
+} from "../../buses/i2c/driver.ts";
 import type { Measurement, PolledDriver } from "../polled-sensor.ts";
 import { ADS1115_GAINS } from "./ads1115-gains.ts";
 

@@ -2,7 +2,12 @@
 
 import { diagnose } from "#base/problems/diagnoses";
 import type { Millis } from "#base/time/time";
-import { type I2cAccess, type I2cPlace, type IdentifiedChip, waitForChip } from "../../buses/i2c/driver.ts";
+import {
+  type I2cAccess,
+  type I2cPlace,
+  type IdentifiedChip,
+  waitForChip,
+} from "../../buses/i2c/driver.ts";
 import type { Measurement, PolledDriver } from "../polled-sensor.ts";
 
 /** One measurement with a resolution of 1 lx. The chip powers down after it. */

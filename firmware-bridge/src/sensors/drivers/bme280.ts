@@ -10,7 +10,12 @@ import type { PackageBus } from "bme280-sensor";
 import { diagnose } from "#base/problems/diagnoses";
 import { type Diagnosis, DiagnosisError } from "#base/problems/diagnosis";
 import type { Millis } from "#base/time/time";
-import { type I2cAccess, type I2cPlace, type IdentifiedChip, waitForChip } from "../../buses/i2c/driver.ts";
+import {
+  type I2cAccess,
+  type I2cPlace,
+  type IdentifiedChip,
+  waitForChip,
+} from "../../buses/i2c/driver.ts";
 import { hexOf, type I2cBus } from "../../buses/i2c/port.ts";
 import { nativeModule } from "../../buses/native-module.ts";
 import { rounded } from "../filters/filter-stages.ts";

@@ -4,8 +4,18 @@
 import { diagnose } from "#base/problems/diagnoses";
 import { DiagnosisError } from "#base/problems/diagnosis";
 import type { Millis } from "#base/time/time";
-import { type I2cAccess, type I2cPlace, type IdentifiedChip, waitForChip } from "../../buses/i2c/driver.ts";
-import { findPressure, ignoreRefusal, measureWithSetUp, SensirionChip } from "../../buses/i2c/sensirion.ts";
+import {
+  type I2cAccess,
+  type I2cPlace,
+  type IdentifiedChip,
+  waitForChip,
+} from "../../buses/i2c/driver.ts";
+import {
+  findPressure,
+  ignoreRefusal,
+  measureWithSetUp,
+  SensirionChip,
+} from "../../buses/i2c/sensirion.ts";
 import type { Measurement, MissingKind, PolledDriver } from "../polled-sensor.ts";
 
 /** Commands (datasheet, table 9). */
