@@ -19,10 +19,10 @@ import {
 } from "./driver.ts";
 import { addressTakenError, missingRelayError, type PlugConfig, reportedMac } from "./plug.ts";
 import { ShellyClient } from "./shelly-client.ts";
+import { readGen1Meter } from "./shelly-meter.ts";
 
 /** How often the plug's settings are read. */
 const SETTINGS_INTERVAL_MS = 60 * SECOND_MS;
-const WATT_MINUTES_PER_KWH = 60_000;
 
 /** Maps a relay's `source` to the cause of its last change. Other values mean a network command. */
 const CAUSES = new Map<string, ActuatorStatus["cause"]>([
@@ -53,11 +53,8 @@ const gen1RelaySchema = v.object({
 });
 const gen1StatusSchema = v.object({
   mac: reportedMac,
-  relays: v.array(gen1RelaySchema),
-  meters: v.optional(
-    v.array(v.object({ power: v.number(), timestamp: number, total: number })),
-    [],
-  ),
+  relays: v.optional(v.array(gen1RelaySchema), []),
+  meters: v.optional(v.unknown()),
   overtemperature: v.optional(v.boolean()),
   uptime: v.number(),
 });
@@ -144,7 +141,6 @@ export class ShellyActuator implements ActuatorDriver {
     const { channel } = this.config;
     const status = await this.shelly.get("/status", gen1StatusSchema);
     const relay = status.relays[channel];
-    const meter = status.meters[channel];
     if (relay === undefined) throw missingRelayError(channel);
 
     const overload = relay.overpower ? "overload" : undefined;
@@ -156,9 +152,7 @@ export class ShellyActuator implements ActuatorDriver {
       cause: relay.source ? (CAUSES.get(relay.source) ?? "command") : undefined,
       timerLeftMs: relay.timer_remaining ? relay.timer_remaining * SECOND_MS : undefined,
       tripped: relay.ison ? undefined : trip,
-      // A Shelly 1 has no power meter. It reports a configured number, without a timestamp.
-      powerW: meter?.timestamp === undefined ? undefined : meter.power,
-      energyKwh: meter?.total && meter.total / WATT_MINUTES_PER_KWH,
+      ...readGen1Meter(status, channel),
     };
   }
 

@@ -12,6 +12,7 @@ import type { Kind } from "#base/readings/kind";
 import { mappingOf, valueAt } from "#base/settings/values";
 import { addressTakenError, type LanConfig, type LanDeps, reportedMac } from "../actuators/plug.ts";
 import { ShellyClient } from "../actuators/shelly-client.ts";
+import { readGen1Meter } from "../actuators/shelly-meter.ts";
 import type { BaseConfig } from "../sensors/sensor.ts";
 import { type ChosenChannels, pickAmbient } from "../wireless/channels.ts";
 import {
@@ -38,12 +39,14 @@ const FIELDS: readonly (readonly [RegExp, string, Kind])[] = [
   [/^ext_temperature:/, "tC", "temperature"],
   [/^ext_humidity:/, "hum", "humidity"],
 ];
-const GEN1_LISTS = ["relays", "meters", "emeters", "ext_temperature", "ext_humidity"];
+const GEN1_LISTS = ["relays", "emeters", "ext_temperature", "ext_humidity"];
 const RELAYS_MAX = 4;
 /** The most values that we read from one device. Real devices have fewer. */
 const VALUES_MAX = 32;
 /** Matches meters that have no relay. A password-protected device only reveals its model. */
 const METER_MODELS = /EM|PlusPMMini|MiniPM/;
+/** Matches the Gen1 models that have relays. Bulbs and dimmers count their lights as outputs. */
+const GEN1_RELAY_MODELS = /^SH(?:SW|PLG|EM|AIR|UNI)/;
 
 type Status = Readonly<Record<string, unknown>>;
 
@@ -131,18 +134,23 @@ export async function probeShelly(address: string, deps: LanDeps): Promise<reado
   const isMeterModel = METER_MODELS.test(name);
   const usualRelayCount = isMeterModel ? 0 : 1;
   const assumedRelayCount = needsPassword ? Number(info.num_outputs ?? usualRelayCount) : 0;
-  const channels = [...Array(RELAYS_MAX).keys()].filter(
+  // The relays of a device that drives a roller shutter can't be switched one by one.
+  const drivesShutter = info.mode === "roller" || info.profile === "cover";
+  const canHaveRelays = !drivesShutter && (type === undefined || GEN1_RELAY_MODELS.test(type));
+  const channels = [...Array(canHaveRelays ? RELAYS_MAX : 0).keys()].filter(
     (index) => index < assumedRelayCount || status[`switch:${index}`] || status[`relays:${index}`],
   );
   const relays = channels.map((channel) => {
-    const read = (gen2Path: string, gen1Path: string) =>
-      Number(fieldOf(status, gen ? gen2Path : gen1Path) ?? Number.NaN);
+    const isOn = fieldOf(status, gen ? `switch:${channel}.output` : `relays:${channel}.ison`);
+    const powerW = gen
+      ? fieldOf(status, `switch:${channel}.apower`)
+      : readGen1Meter(status.sys, channel).powerW;
     return {
       name: channels.length > 1 ? `${name}, relay ${channel + 1}` : name,
       settings: { platform: "shelly", kind: "switch", mac, channel },
       values: [
-        { kind: "relay", value: read(`switch:${channel}.output`, `relays:${channel}.ison`) },
-        { kind: "power", value: read(`switch:${channel}.apower`, `meters:${channel}.power`) },
+        { kind: "relay", value: Number(isOn ?? Number.NaN) },
+        { kind: "power", value: Number(powerW ?? Number.NaN) },
       ] as const,
       needsPassword,
     };

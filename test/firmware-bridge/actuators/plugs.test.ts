@@ -320,6 +320,29 @@ test("a Shelly that refuses its power-on state still works, and causes a warning
   }
 });
 
+test("a first-generation Shelly only reports power that it has measured for the relay", async () => {
+  const relay = { ison: false, has_timer: false };
+  const meter = { power: 800, is_valid: true, timestamp: 0, total: 60_000 };
+  for (const [what, more, expected] of [
+    ["a plug without a time server", { meters: [meter] }, [800, 1]],
+    ["a Shelly 2.5", { relays: [relay, relay], meters: [meter, meter] }, [800, 1]],
+    ["a meter that fails its self-check", { meters: [{ ...meter, is_valid: false }] }, []],
+    ["a Shelly 2, whose relays share a meter", { relays: [relay, relay], meters: [meter] }, []],
+    ["a Shelly 1, which repeats a setting", { meters: [{ power: 800, is_valid: true }] }, []],
+  ] as const) {
+    const { plug, driver } = setUp("shelly1");
+    plug.more = more;
+    const { powerW, energyKwh } = await driver.read();
+    assert.deepEqual([powerW, energyKwh], [expected[0], expected[1]], what);
+  }
+});
+
+test("a first-generation Shelly without relays, such as a bulb, says so", async () => {
+  const { plug, driver } = setUp("shelly1");
+  plug.more = { relays: undefined };
+  await assert.rejects(driver.read(), textPattern("diagnoses", "plug-no-relay"));
+});
+
 test("a Tasmota's button isn't cut short by a brief timer, and has no limit after removal", async () => {
   const { clock, plug, driver } = setUp("tasmota");
   await driver.switch("on", SECOND_MS);

@@ -127,6 +127,31 @@ test("probing a Shelly offers relays and sensors separately, and detects sleepin
   assert.deepEqual(await offers(), ["shelly_sensor"], "a locked meter has no relay");
 });
 
+test("a Shelly's outputs are only offered if they are relays that can be switched", async () => {
+  const { plug, deps } = setUp("shelly1");
+  for (const [info, relayCount] of [
+    [{ type: "SHPLG-S", num_outputs: 1 }, 1],
+    [{ type: "SHSW-25", num_outputs: 2, mode: "relay" }, 2],
+    [{ type: "SHSW-25", num_outputs: 2, mode: "roller" }, 0],
+    [{ type: "SHEM-3", num_outputs: 1 }, 1],
+    [{ type: "SHVIN-1", num_outputs: 1 }, 0],
+    [{ type: "SHIX3-1" }, 0],
+    [{ gen: 2, app: "Plus2PM", profile: "cover" }, 0],
+  ] as const) {
+    plug.answer = () => json({ mac: plug.mac, auth: true, ...info });
+    const offers = await probeShelly("one", deps);
+    const relays = offers.filter(({ settings }) => settings?.platform === "shelly");
+    assert.equal(relays.length, relayCount, JSON.stringify(info));
+  }
+});
+
+test("a discovered Shelly doesn't show the power of a failed meter", async () => {
+  const { plug, deps } = setUp("shelly1");
+  plug.more = { meters: [{ power: 800, is_valid: false, timestamp: 0 }] };
+  const [offer] = await probeShelly("one", deps);
+  assert.deepEqual(offer?.values?.at(-1), { kind: "power", value: Number.NaN });
+});
+
 test("a bad signal strength doesn't cost an AirGradient its readings", async () => {
   const { deps, listen } = setUp();
   const config = { ...CONFIG, mac: AIRGRADIENT.serialno };
