@@ -3,6 +3,7 @@
 
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { EXIT, ExitError } from "#base/exit";
+import { isEncoding } from "#base/text/decode-text";
 import { parseDuration } from "#base/time/duration";
 import { SECOND_MS, WALL_MS_MAX } from "#base/time/time";
 import type { Cli } from "./cli.ts";
@@ -88,6 +89,15 @@ export function wholeNumber(min: number, max: number): (text: string) => number 
     if (text.trim() !== "" && Number.isInteger(value) && value >= min && value <= max) return value;
     throw new InvalidArgumentError(`It must be a whole number from ${min} to ${max}.`);
   };
+}
+
+/** The option that names the encoding of some input, which `subject` describes. */
+export function encodingOption(subject: string): Option {
+  const help = `the character encoding of ${subject}, such as windows-1252 (default: UTF-8)`;
+  return new Option("--encoding <name>", help).argParser((name) => {
+    if (isEncoding(name)) return name;
+    throw new InvalidArgumentError("It must be an encoding such as windows-1252 or shift_jis.");
+  });
 }
 
 /**

@@ -67,6 +67,7 @@ export interface DemoOptions extends NamedColumns {
   /** Overrides for how the recording's columns are interpreted, such as "T1:room=Kitchen". */
   readonly column?: readonly string[] | undefined;
   readonly dateOrder?: DateOrder | undefined;
+  readonly encoding?: string | undefined;
   /** Only prints how the recording is interpreted, without starting the demo. */
   readonly dryRun?: true | undefined;
   /** For `--json`: prints one document when all nodes are ready. Without it, text is printed. */
@@ -184,9 +185,10 @@ export async function runDemo(options: DemoOptions, deps: DemoPorts): Promise<nu
 
 /** Loads the recording, if there is one, and prints how it was understood. */
 async function loadAndExplainRecording(
-  { recording, column = [], roomColumn, timeColumn, dateOrder, dryRun, onReady }: DemoOptions,
+  options: DemoOptions,
   { signal, stdout, stderr }: DemoPorts,
 ): Promise<Recording | undefined> {
+  const { recording, column = [], dryRun, onReady } = options;
   if (recording === undefined) return undefined;
 
   const explain = (files: readonly Explanation[]) => {
@@ -197,7 +199,8 @@ async function loadAndExplainRecording(
   // The demo's office is in this computer's time zone.
   const { timeZone } = Intl.DateTimeFormat().resolvedOptions();
   const columns = column.map((text) => parseCorrection(text));
-  const corrections = { columns, roomColumn, timeColumn, dateOrder, timeZone };
+  const { roomColumn, timeColumn, dateOrder, encoding } = options;
+  const corrections = { columns, roomColumn, timeColumn, dateOrder, encoding, timeZone };
   return loadRecording(recording, corrections, { signal, stderr, explain });
 }
 

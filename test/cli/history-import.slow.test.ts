@@ -53,6 +53,14 @@ test("history import previews a file, stores it once, and can be undone", async 
 
   assert.equal((await lab.cli("history", "imports", "remove", id)).code, 0);
   assert.deepEqual([await list(), await means()], [[], []]);
+
+  const excel = join(folder(context), "excel.csv");
+  writeFileSync(excel, `time;room;temp (\xb0C)\n${day} 10:00;Ma\xb3a sala;21,5`, "latin1");
+  const preview = (...words: string[]) =>
+    lab.cli("history", "import", excel, "--dry-run", ...words);
+  assert.match((await preview()).stderr, /--encoding windows-1252/);
+  assert.equal((await preview("--encoding", "polish")).code, 2);
+  assert.match((await preview("--encoding", "windows-1250")).stdout, /added: Mała sala\n/);
 });
 
 test("history import uses the office's time zone, and stops cleanly at Ctrl-C", async (context) => {

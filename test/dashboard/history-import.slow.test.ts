@@ -19,7 +19,8 @@ test("an administrator corrects a file, imports it into a new office, and undoes
   // The third day of a month could also be a day in March.
   const date = "3/7/1999";
   const rows = Array.from({ length: 12 }, (_, hour) => `"${date} ${8 + hour}:00",41,45,3,studio`);
-  const buffer = gzipSync(["time,T1,RH_1,T_out,host", ...rows, "noon,41,45,3,studio"].join("\n"));
+  const text = ["time,T1,RH_1,T_out (°C),host", ...rows, "noon,41,45,3,studio"].join("\n");
+  const buffer = gzipSync(Buffer.from(text, "latin1"));
 
   const page = await browser.newPage({ viewport: WALL, locale: "en-GB" });
   context.after(() => page.close());
@@ -31,6 +32,11 @@ test("an administrator corrects a file, imports it into a new office, and undoes
   const chooser = page.waitForEvent("filechooser");
   await dialog.getByRole("button", { name: "Choose files" }).click();
   await (await chooser).setFiles({ name: "logger.csv.gz", mimeType: "application/gzip", buffer });
+  await dialog.getByText("can't be read as UTF-8").waitFor();
+  assert.ok(await submit.isDisabled());
+  await inspect(page, "import-encoding");
+
+  await dialog.getByLabel("Encoding").selectOption("windows-1252");
   await dialog.getByText("either the day or the month").waitFor();
   assert.ok(await submit.isDisabled());
 
@@ -43,6 +49,7 @@ test("an administrator corrects a file, imports it into a new office, and undoes
   await dialog.getByText("Rooms that will be added: studio").waitFor();
   await dialog.getByLabel("Room column").selectOption("");
   await dialog.getByRole("group", { name: "host" }).waitFor();
+  await dialog.getByRole("group", { name: "T_out (°C)" }).waitFor();
   await column.getByLabel(/^Unit/).selectOption("°F");
   await dialog.getByLabel("Room for this file").fill("Room 1");
   await page.keyboard.press("Tab");

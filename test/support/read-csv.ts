@@ -19,7 +19,7 @@ export async function readCsvText(
   }
 
   const all = { columns: [], dateOrder: undefined, timeZone: "UTC", ...corrections };
-  const { explanation, series } = await readCsv({ name, chunks }, all);
+  const { explanation, series } = await readCsv({ name, encoding: all.encoding, chunks }, all);
   const rows = series.flatMap(({ room, kind, times, values }) =>
     [...times].map((atMs, at) => ({ atMs, room, kind, value: values[at] })),
   );

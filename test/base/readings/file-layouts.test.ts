@@ -66,8 +66,7 @@ test("a heading gives a column's kind and unit, but never its room", async () =>
     ["temp_setpoint", "22", "ignored"],
     ["Count", "1010", "ignored"],
     ["Temp", "0.4", "ignored"],
-    ["Temperature(¡æ)", "21", "|temperature|°C|assumed"],
-    ["Temperature (Â°F)", "30", "|temperature|°F|heading"],
+    ["Temperature (Â°F)", "30", "ignored"],
     ["lights", "30", "ignored"],
     ["0x00158d0001a2_humidity", "45", "|humidity|%|assumed"],
     ["open_space_window", "1", "|contact|1 = closed|assumed"],
@@ -83,6 +82,49 @@ test("a heading gives a column's kind and unit, but never its room", async () =>
     const { table } = await read("lab_export_20260324.csv", `date,${heading}\n${TIME},${cell}`);
     assert.deepEqual(table, [expected], heading);
   }
+});
+
+test("a slash only makes a unit if it divides by a size, a mass or a time", async () => {
+  const serials = "LGR S/N: 1234567, SEN S/N: 1234567";
+  for (const [heading, cell, expected] of [
+    [`Temp, °F (${serials})`, "30", "|temperature|°F|heading"],
+    [`RH, % (${serials}, LBL: Temp probe at 50% height)`, "45", "|humidity|%|heading"],
+    [`Intensity, Lux (${serials})`, "300", "|light|Lux|heading"],
+    [`Light, lum/ft² (${serials})`, "30", "ignored"],
+    [`Temp, °C (${serials}, LBL: Outdoor)`, "12", "ignored"],
+    [`DewPt, °C (${serials})`, "12", "ignored"],
+    ["Temp, °F (north wall)", "30", "|temperature|°F|heading"],
+    ["Temp (S/N 12) [°F]", "30", "|temperature|°F|heading"],
+    ["temp_f (Lab/Office)", "30", "|temperature|f|heading"],
+    ["Temperature (A/C)", "21", "|temperature|°C|assumed"],
+    ["CO2 (floor 1/2)", "600", "|co2|ppm|assumed"],
+    ["Door (1=closed/0=open)", "1", "|contact|1 = closed|assumed"],
+    ["PM2.5 (µg/m³)", "12", "|pm25|μg/m3|heading"],
+    ["Humidity (g/kg)", "9", "ignored"],
+    ["Humidity, g/m³", "9", "ignored"],
+    ["Light (µmol/m²/s)", "30", "ignored"],
+    ["CO2 (mg/m^3)", "900", "ignored"],
+    ["Temp (K/h)", "2", "ignored"],
+    ["Temp (1/10 °C)", "21", "ignored"],
+  ]) {
+    const { table } = await read("lab.csv", `date,"${heading}"\n${TIME},${cell}`);
+    assert.deepEqual(table, [expected], heading);
+  }
+});
+
+test("an export from HOBOware is read", async () => {
+  const serials = "(LGR S/N: 1234567, SEN S/N: 1234567)";
+  const lines = [
+    '"Plot Title: archive"',
+    `"#","Date Time, GMT+01:00","Temp, °C ${serials}","RH, % ${serials}"`,
+    "1,03/24/26 10:00:00 AM,18.500,52.000",
+  ];
+  const { rows } = await read("hobo.csv", lines.join("\n"), [], "mdy");
+  const atMs = Date.UTC(2026, 2, 24, 9);
+  assert.deepEqual(rows, [
+    { atMs, room: "", kind: "temperature", value: 18.5 },
+    { atMs, room: "", kind: "humidity", value: 52 },
+  ]);
 });
 
 test("without a header row, the kind comes from the file's name, a unit or a correction", async () => {

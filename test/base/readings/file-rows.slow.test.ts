@@ -17,22 +17,6 @@ async function readTimes(times: readonly string[], timeZone = "UTC") {
   return rows.map(({ atMs }) => atMs);
 }
 
-test("a file from Excel is read in each of its encodings", async () => {
-  const text =
-    "Room;Time;Kind;Value;Unit;Note\r\nSalão 2;05.01.2026 09:00;Temperature;70,7;°F;\r\n;;;;;\r\n";
-  const tabs = Buffer.from(`\ufeff${text.replaceAll(";", "\t")}`, "utf16le");
-  const expected = {
-    atMs: Date.UTC(2026, 0, 5, 9),
-    room: "Salão 2",
-    kind: "temperature",
-    value: 21.5,
-  };
-  for (const file of [`\ufeff${text}`, Buffer.from(text, "latin1"), tabs]) {
-    const { rows, warnings } = await readCsvText("a.csv", file);
-    assert.deepEqual([rows, warnings], [[expected], []]);
-  }
-});
-
 test("times can have the usual forms, and are in the given zone unless they name one", async () => {
   for (const text of [
     "2026-03-24 14:30",

@@ -21,6 +21,11 @@ import { SkippedLineLog } from "./reasons.ts";
  * "1.234", where the point could be a thousands separator.
  */
 const PLAIN_NUMBER = /^-?\d+(?:\.(?:\d\d?|\d{4,}))?$/;
+/**
+ * Matches the whole part of "1 180,5" or the Swiss "1'180.5". Only a cell can have this form,
+ * because in a line from a board or a script, a space separates two values.
+ */
+const SPACED_THOUSANDS = /^[+−-]?[1-9]\d{0,2}(?:[\p{Zs}'’]\d{3})+(?!\d)/u;
 
 export interface RowTime {
   readonly line: number;
@@ -132,14 +137,15 @@ export class ColumnValues {
       this.isBoolean = false;
     }
 
-    const written = readValue(this.kind, text);
+    const joined = text.replace(SPACED_THOUSANDS, (digits) => digits.replace(/(?!^)\D/g, ""));
+    const written = readValue(this.kind, joined);
     if (!written.ok) {
       this.skipped.add(line, this.isBoolean ? "bad-state" : "bad-number", text);
       return Number.NaN;
     }
 
     const { value, unit } = written.value;
-    this.notation.add(this.kind, text, this.lines.length);
+    this.notation.add(this.kind, joined, this.lines.length);
     this.useUnit(unit);
     if (this.kind !== "contact" || !isYesOrNo(text)) return value;
 

@@ -2,6 +2,7 @@
 // reader on their own computer, so a preview stores nothing, and no Pi has to hold a whole file.
 
 import type { Corrections } from "./corrections.ts";
+import { createDayNumberRewriter } from "./day-numbers.ts";
 import { findHeader, findHeadings, type SheetHeader, timeTextOf } from "./header.ts";
 import { interpret, type UnderstoodFile } from "./interpret.ts";
 import { UnreadableFile } from "./reasons.ts";
@@ -30,21 +31,25 @@ export async function readCsv(
   source: CsvSource,
   corrections: Corrections,
 ): Promise<UnderstoodFile> {
-  const header = findHeader(await readSample(source), corrections);
+  const sample = await readSample(source);
+  const rewriteDays = createDayNumberRewriter(sample, corrections.timeColumn);
+  const header = findHeader(sample.map(rewriteDays), corrections);
   const order = corrections.dateOrder ?? (await findDateOrder(source, header));
   const times = new TimeReader(order, corrections.timeZone, zoneOfHeading(header.timeHeading));
   checkZone(header);
 
   const sheet = new Sheet(source.name, header, times, corrections);
   for await (const rows of readRows(source)) {
-    for (const row of rows) sheet.add(row);
+    for (const row of rows) sheet.add(rewriteDays(row));
   }
   return interpret(sheet);
 }
 
 /** Returns the headings that the user can choose from. Throws `UnreadableFile` without any. */
 export async function readHeadings(source: CsvSource): Promise<readonly string[]> {
-  return findHeadings(await readSample(source)).headings.filter((heading) => heading !== "");
+  const sample = await readSample(source);
+  const { headings } = findHeadings(sample.map(createDayNumberRewriter(sample, undefined)));
+  return headings.filter((heading) => heading !== "");
 }
 
 /** Refuses a file whose times depend on a zone such as CST, which exists in several countries. */

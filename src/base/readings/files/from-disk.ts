@@ -19,6 +19,8 @@ const FILE_ERRORS: Readonly<Record<string, string>> = {
 };
 const ADVICE: Partial<Record<FileReasonCode, string>> = {
   "date-order": " Add --date-order dmy or --date-order mdy.",
+  "wrong-encoding":
+    " Name its encoding with --encoding. For a file from Excel, try --encoding windows-1252.",
   "several-times": " Choose one with --time-column NAME.",
 };
 
@@ -37,7 +39,11 @@ export async function readCsvFiles(
   const files: UnderstoodFile[] = [];
   for (const path of paths) {
     for (const name of await listFiles(path).catch(failWith(path))) {
-      const source = { name, chunks: () => readChunks(name, ports) };
+      const source = {
+        name,
+        encoding: corrections.encoding,
+        chunks: () => readChunks(name, ports),
+      };
       files.push(await readCsv(source, corrections).catch(failWith(name)));
     }
   }

@@ -1,7 +1,9 @@
 // Turns the bytes of a file into rows of cells, one chunk at a time.
 
 import { parse } from "csv-parse/sync";
+import { toHex } from "../../bytes/bytes.ts";
 import { tryOrUndefined } from "../../result.ts";
+import { decodeChunks, InvalidText } from "../../text/decode-text.ts";
 import { UnreadableFile } from "./reasons.ts";
 
 /** The number of lines from which the separator is detected, and the smallest size of a batch. */
@@ -9,10 +11,14 @@ const SAMPLE_LINES = 200;
 const LINE_LENGTH_MAX = 1_000_000;
 /** The most lines that a row with line breaks in its cells can take. */
 const ROW_LINES_MAX = 20;
+/** The first bytes of .xlsx and .zip files, and those of .xls files. */
+const ARCHIVE_SIGNATURES = ["504b0304", "d0cf11e0"];
 
 export interface CsvSource {
   /** The file's name or path. It may say what a column called "Value" measures. */
   readonly name: string;
+  /** The encoding that the user has named, such as "windows-1252". The default is UTF-8. */
+  readonly encoding?: string | undefined;
   /** Reads the uncompressed bytes from the start. It is called several times. */
   chunks(): AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 }
@@ -39,7 +45,7 @@ export async function* readRows(source: CsvSource): AsyncGenerator<readonly CsvR
 async function* readLines(source: CsvSource): AsyncGenerator<string[]> {
   let lines: string[] = [];
   let partialLine = "";
-  for await (const text of decode(source)) {
+  for await (const text of readText(source)) {
     // Split at "\n", "\r\n", "\r\r\n" or a lone "\r". Don't split at a "\r" at the end of a chunk,
     // because its "\n" may be in the next one.
     lines = lines.concat((partialLine + text).split(/\r{0,2}\n|\r(?!\r?$)/));
@@ -56,37 +62,24 @@ async function* readLines(source: CsvSource): AsyncGenerator<string[]> {
   yield [...lines, partialLine];
 }
 
-/**
- * Yields the file's text. Excel saves in UTF-8, UTF-16 or Latin-1. Without a byte order mark, we
- * assume UTF-8, and switch to Latin-1 if invalid bytes come before any valid non-ASCII character.
- */
-async function* decode(source: CsvSource): AsyncGenerator<string> {
-  let decoder: InstanceType<typeof TextDecoder> | undefined;
-  let hasValidNonAscii = false;
-  for await (const bytes of source.chunks()) {
-    decoder ??= new TextDecoder(findEncoding(bytes));
-    let text = decoder.decode(bytes, { stream: true });
-    hasValidNonAscii ||= /[\u0080-\ufffc]/.test(text);
-
-    // The decoder writes U+FFFD for bytes that aren't valid UTF-8.
-    if (!hasValidNonAscii && decoder.encoding === "utf-8" && text.includes("\ufffd")) {
-      decoder = new TextDecoder("latin1");
-      text = decoder.decode(bytes);
-    }
-    yield text;
+async function* readText(source: CsvSource): AsyncGenerator<string> {
+  const { encoding = "UTF-8" } = source;
+  try {
+    yield* decodeChunks(refuseArchives(source), encoding);
+  } catch (error) {
+    if (!(error instanceof InvalidText)) throw error;
+    throw new UnreadableFile({ code: "wrong-encoding", text: encoding });
   }
 }
 
-/** Detects the encoding from the byte order mark. Throws for an Excel or ZIP file. */
-function findEncoding(start: Uint8Array): string {
-  const mark = String.fromCharCode(...start.subarray(0, 4));
-  // These are the signatures of .xlsx and .zip files, and of .xls files.
-  if (mark === "PK\x03\x04" || mark === "\xd0\xcf\x11\xe0") {
-    throw new UnreadableFile({ code: "not-csv" });
+/** Passes the bytes on, but throws for an Excel or ZIP file, which no encoding would help with. */
+async function* refuseArchives(source: CsvSource): AsyncGenerator<Uint8Array> {
+  let signature: string | undefined;
+  for await (const bytes of source.chunks()) {
+    signature ??= toHex(bytes.subarray(0, 4));
+    if (ARCHIVE_SIGNATURES.includes(signature)) throw new UnreadableFile({ code: "not-csv" });
+    yield bytes;
   }
-
-  if (mark.startsWith("\xff\xfe")) return "utf-16le";
-  return mark.startsWith("\xfe\xff") ? "utf-16be" : "utf-8";
 }
 
 /**

@@ -8,7 +8,13 @@ import { withCertificate } from "#config/https-certificate";
 import type { Cli } from "../../cli.ts";
 import { load, tryLoad } from "../../load-config.ts";
 import { API_PORT } from "../../node-url.ts";
-import { type CommandFile, type LocalOptions, localCommand, wholeNumber } from "../../options.ts";
+import {
+  type CommandFile,
+  encodingOption,
+  type LocalOptions,
+  localCommand,
+  wholeNumber,
+} from "../../options.ts";
 
 /** A laptop with 8 GB of memory can easily run this many simulated Pis. */
 const DEMO_NODES_MAX = 32;
@@ -72,6 +78,7 @@ export const commands = {
           "the order of day, month and year in dates such as 3/4/26",
         ).choices(["dmy", "mdy", "ymd"]),
       )
+      .addOption(encodingOption("the recording"))
       .option("--dry-run", "show how the recording would be interpreted, without starting the demo")
       .option("--port <port>", "the port for the dashboard", wholeNumber(1, PORT_MAX), API_PORT)
       .option("--json", "print the demo's details as JSON when it is ready")
@@ -154,12 +161,12 @@ function withScan(config: Config, { scan }: UpOptions): Config {
 
 /** Runs the demo office until Ctrl-C. Returns the exit code. */
 async function demo(cli: Cli, options: Parameters<Cli["runDemo"]>[0]): Promise<number> {
-  const { recording, column, roomColumn, timeColumn, dateOrder, dryRun } = options;
-  if (!recording && (column || roomColumn || timeColumn || dateOrder || dryRun)) {
+  const { recording, column, roomColumn, timeColumn, dateOrder, encoding, dryRun } = options;
+  if (!recording && (column || roomColumn || timeColumn || dateOrder || encoding || dryRun)) {
     throw new ExitError(
       EXIT.usage,
-      "You can only use --column, --room-column, --time-column, --date-order and --dry-run " +
-        "together with --recording.",
+      "You can only use --column, --room-column, --time-column, --date-order, --encoding and " +
+        "--dry-run together with --recording.",
     );
   }
 

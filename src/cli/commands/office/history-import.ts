@@ -36,7 +36,7 @@ import {
   type Filters,
 } from "../../filters.ts";
 import { formatCommand, forShell, localTime } from "../../format.ts";
-import { apiAction, type RunWork } from "../../options.ts";
+import { apiAction, encodingOption, type RunWork } from "../../options.ts";
 import { startProgress } from "../../progress.ts";
 import { confirm, hasKeyboard, readLine } from "../../prompt.ts";
 
@@ -47,6 +47,7 @@ interface ImportOptions extends NamedColumns, NodeApiOptions {
   readonly column?: readonly string[];
   readonly dateOrder?: DateOrder;
   readonly timeZone?: string;
+  readonly encoding?: string;
 }
 
 export function addImportCommands(history: Command, run: RunWork): void {
@@ -74,6 +75,7 @@ export function addImportCommands(history: Command, run: RunWork): void {
       "--time-zone <zone>",
       "the time zone of times that don't specify one (default: the office's time zone)",
     )
+    .addOption(encodingOption("the files"))
     .action(run(importFiles));
 
   const imports = addPeriod(

@@ -94,7 +94,11 @@ async function readChosen(
 ): Promise<FileOutcome> {
   let headings: readonly string[] = [];
   try {
-    const source = { name: file.name, chunks: () => readChunks(file, ports) };
+    const source = {
+      name: file.name,
+      encoding: corrections.encoding,
+      chunks: () => readChunks(file, ports),
+    };
     const defaults = { columns: [], dateOrder: undefined, timeZone, defaultRoom: () => room };
     headings = await readHeadings(source);
     return { ...(await readCsv(source, { ...defaults, ...corrections })), headings };
