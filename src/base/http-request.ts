@@ -3,9 +3,9 @@
 
 import { Agent, type IncomingHttpHeaders, type IncomingMessage, request as open } from "node:http";
 import { urlToHttpOptions } from "node:url";
-import { fromUtf8 } from "./bytes/bytes.ts";
 import type { DiagnosisCode } from "./problems/diagnoses.ts";
 import { type CodedDiagnosis, type Diagnosis, DiagnosisError } from "./problems/diagnosis.ts";
+import { decodeText, encodingOfContentType } from "./text/decode-text.ts";
 import { type Millis, SECOND_MS } from "./time/time.ts";
 
 export interface HttpRequest {
@@ -177,8 +177,10 @@ async function readReply(
   headers: NodeJS.Dict<string | string[]>,
   body: AsyncIterable<Buffer>,
 ): Promise<HttpReply> {
-  const text = WITHOUT_BODY.includes(status) ? "" : await readLimitedText(body);
-  return { status, headers: joinHeaders(headers), body: text };
+  const joined = joinHeaders(headers);
+  const encoding = encodingOfContentType(joined["content-type"]);
+  const text = WITHOUT_BODY.includes(status) ? "" : await readLimitedText(body, encoding);
+  return { status, headers: joined, body: text };
 }
 
 /** Returns the `Authorization` header for a URL's `user:password@` part, which undici ignores. */
@@ -193,7 +195,7 @@ function joinHeaders(headers: NodeJS.Dict<string | string[]>): IncomingHttpHeade
   return Object.fromEntries(pairs);
 }
 
-async function readLimitedText(body: AsyncIterable<Buffer>): Promise<string> {
+async function readLimitedText(body: AsyncIterable<Buffer>, encoding?: string): Promise<string> {
   const chunks: Buffer[] = [];
   let length = 0;
   for await (const chunk of body) {
@@ -201,7 +203,7 @@ async function readLimitedText(body: AsyncIterable<Buffer>): Promise<string> {
     if (length > REPLY_BYTES_MAX) break;
     chunks.push(chunk);
   }
-  return fromUtf8(Buffer.concat(chunks)) ?? "";
+  return decodeText(Buffer.concat(chunks), encoding) ?? "";
 }
 
 /** Returns a one-line reason for a failure. It omits the address, which can contain a secret. */

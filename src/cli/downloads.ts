@@ -3,6 +3,7 @@
 
 import type { IncomingMessage } from "node:http";
 import { EXIT, ExitError } from "#base/exit";
+import { decodeChunks, InvalidText } from "#base/text/decode-text";
 import type { StreamedFile } from "#feature/operation";
 import type { NodeClient } from "./client.ts";
 
@@ -58,13 +59,17 @@ async function* readParts(api: NodeClient, response: IncomingMessage): AsyncGene
 }
 
 async function* readLines(api: NodeClient, response: IncomingMessage): AsyncGenerator<string> {
-  const decoder = new TextDecoder();
   let unfinished = "";
-  for await (const bytes of readParts(api, response)) {
-    const text = unfinished + decoder.decode(bytes, { stream: true });
-    const end = text.lastIndexOf("\n") + 1;
-    unfinished = text.slice(end);
-    yield text.slice(0, end);
+  try {
+    for await (const piece of decodeChunks(readParts(api, response))) {
+      const text = unfinished + piece;
+      const end = text.lastIndexOf("\n") + 1;
+      unfinished = text.slice(end);
+      yield text.slice(0, end);
+    }
+  } catch (error) {
+    // A Pi only sends valid text, unless the download ends in the middle of a character.
+    throw error instanceof InvalidText ? brokenOff(api) : error;
   }
   if (unfinished !== "") throw brokenOff(api);
 }

@@ -3,9 +3,9 @@
 
 import { lstatSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
-import { fromUtf8 } from "#base/bytes/bytes";
 import { err, ok, type Result } from "#base/result";
 import { readInput } from "#base/settings/read-input";
+import { decodeText } from "#base/text/decode-text";
 import { checkConfig } from "./check.ts";
 import { chosenPorts } from "./chosen-ports.ts";
 import { type Config, completeConfig, type Surroundings, toNodeName } from "./config.ts";
@@ -68,12 +68,12 @@ function configWithoutFile(options: LoadOptions): Config {
 }
 
 /**
- * Reads a configuration file as UTF-8 text. `sizeLimitFactor` multiplies the size limit. The error
+ * Reads a configuration file as text. `sizeLimitFactor` multiplies the size limit. The error
  * says what to do.
  */
 export function readFile(path: string, sizeLimitFactor = 1): Result<string> {
   try {
-    const text = fromUtf8(readInput(path, FILE_BYTES_MAX * sizeLimitFactor));
+    const text = decodeText(readInput(path, FILE_BYTES_MAX * sizeLimitFactor));
     return text === undefined
       ? err("this file is not UTF-8 text. Save it with UTF-8 encoding.")
       : ok(text);

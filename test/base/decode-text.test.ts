@@ -1,6 +1,13 @@
 import assert from "node:assert/strict";
+import { text as joinText } from "node:stream/consumers";
 import test from "node:test";
-import { decodeChunks, decodeText, InvalidText, isEncoding } from "#base/text/decode-text";
+import {
+  decodeChunks,
+  decodeText,
+  encodingOfContentType,
+  InvalidText,
+  isEncoding,
+} from "#base/text/decode-text";
 
 const latin1 = (text: string) => Buffer.from(text, "latin1");
 const NAME = "Mała sala’s 🌡";
@@ -33,10 +40,23 @@ test("a stream gives the same text, wherever its chunks end", async () => {
       const chunks = Iterator.from(bytes.keys())
         .filter((index) => index % size === 0)
         .map((index) => bytes.subarray(index, index + size));
-      const pieces = Array.fromAsync(decodeChunks(chunks, encoding));
-      if (text === undefined) await assert.rejects(pieces, InvalidText);
-      else assert.equal((await pieces).join(""), text);
+      const whole = joinText(decodeChunks(chunks, encoding));
+      if (text === undefined) await assert.rejects(whole, InvalidText);
+      else assert.equal(await whole, text);
     }
+  }
+});
+
+test("a Content-Type header names the encoding of anything but JSON", () => {
+  for (const [header, encoding] of [
+    ["text/plain; charset=ISO-8859-1", "ISO-8859-1"],
+    ['text/plain;format=fixed; Charset="latin2"', "latin2"],
+    ["text/plain; charset=binary", undefined],
+    ["application/json; charset=ISO-8859-1", undefined],
+    ["text/plain", undefined],
+    [undefined, undefined],
+  ]) {
+    assert.equal(encodingOfContentType(header), encoding, header);
   }
 });
 

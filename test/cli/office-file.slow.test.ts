@@ -47,7 +47,8 @@ test("1,000 devices are imported, exported and removed", async (context) => {
   assert.equal(await countOnOther(), DEVICE_COUNT);
   assert.equal((await cli("devices")).stdout.trimEnd().split("\n").length, DEVICE_COUNT + 1);
 
-  writeFileSync(file, (await cli("settings", "export")).stdout);
+  // Windows PowerShell saves a command's output as UTF-16.
+  writeFileSync(file, `\ufeff${(await cli("settings", "export")).stdout}`, "utf16le");
   assert.equal(
     (await cli("settings", "import", file, "--prune")).stdout,
     "There is nothing to change.\n",

@@ -20,7 +20,7 @@ const LAB = { room: "lab", kind: "count" };
  * returns an error or an outcome.
  */
 async function pipe(
-  chunks: readonly string[],
+  chunks: readonly (string | Buffer)[],
   errorOf: (nowMs: number, readings: readonly SentItem[]) => Error | PushOutcome | false,
   signal = new AbortController().signal,
   given: GivenFields = LAB,
@@ -92,6 +92,12 @@ test("bad and refused lines are reported by number, and the others keep their or
     'line 4: "oops" is not a number. Enter a value such as 21.5.',
     "line 6: unlucky",
   ]);
+});
+
+test("a line that isn't UTF-8 fails, and the stream goes on", async () => {
+  const { values, warnings } = await pipe([Buffer.from("1\n2 \xb0C\n3\n", "latin1")], () => false);
+  assert.deepEqual(values, [1, 3]);
+  assert.match(warnings.join(), /^line 2: .*UTF-8/);
 });
 
 test("a line without a value is skipped, as in a CSV file, and is not a failure", async () => {

@@ -1,13 +1,16 @@
 // Parses the bodies of API requests, with error messages that tell the client what to fix.
 
 import type { FastifyInstance, FastifyRequest } from "fastify";
-import { fromUtf8 } from "#base/bytes/bytes";
+import { decodeText, encodingOfContentType } from "#base/text/decode-text";
 import { type Operation, Refused } from "#feature/operation";
 
 /** The size of the largest body, unless an operation allows more. */
 export const BODY_BYTES_MAX = 64 * 1024;
 export const SEND_JSON =
   'Send the request body as JSON, with the header "Content-Type: application/json".';
+const NAME_ENCODING =
+  "Convert it to UTF-8, or name its encoding in a header such as " +
+  '"Content-Type: text/plain; charset=windows-1252".';
 
 /** Makes Fastify keep bodies as bytes, so that only operations that expect a body parse one. */
 export function keepBodiesRaw(app: FastifyInstance): void {
@@ -34,13 +37,14 @@ export function parseBody(request: FastifyRequest, { bodyOfText, repairJson }: O
     );
   }
 
-  // Accept any content type as text, because curl and wget label every body as a form. Decode it
-  // leniently, so that one name in Latin-1 doesn't invalidate the other lines.
-  if (!isJson) return bodyOfText?.(new TextDecoder().decode(bytesOf(request)));
+  const text = decodeText(bytesOf(request), encodingOfContentType(request.headers["content-type"]));
+  if (text === undefined) {
+    const advice = isJson ? "Send JSON as UTF-8." : NAME_ENCODING;
+    throw new Refused(400, `Some characters in the request body can't be read. ${advice}`);
+  }
 
-  const text = fromUtf8(bytesOf(request));
-  if (text === undefined)
-    throw new Refused(400, "The request body isn't valid UTF-8. Check its encoding.");
+  // Accept any content type as text, because curl and wget label every body as a form.
+  if (!isJson) return bodyOfText?.(text);
 
   try {
     return JSON.parse(repairJson?.(text) ?? text);

@@ -54,6 +54,16 @@ export function isEncoding(name: string): boolean {
   return decodeText(new Uint8Array(), name) !== undefined;
 }
 
+/**
+ * Returns the encoding that a Content-Type header names. As in browsers, an unknown name is ignored,
+ * and so is any name for JSON, which is always Unicode (RFC 8259, section 11).
+ */
+export function encodingOfContentType(header = ""): string | undefined {
+  const name = /;\s*charset="?([^";\s]+)/i.exec(header)?.[1] ?? "";
+  const isJson = /^[^;]*[/+]json\s*;/i.test(header);
+  return !isJson && isEncoding(name) ? name : undefined;
+}
+
 function decoderFor(start: Uint8Array, encoding = "utf-8") {
   return new TextDecoder(getBOMEncoding(start) ?? encoding, { fatal: true });
 }

@@ -31,6 +31,12 @@ test("a line that is longer than the limit is skipped", () => {
   assert.deepEqual(feed("\ufeff3\r4\r\n\n  \n\t5\n"), [3, 4, 5], "old line ends, blank lines");
 });
 
+test("a line that isn't UTF-8 is skipped, and the next one is read", () => {
+  const bytes = Buffer.concat([Buffer.from("21.5°C\n", "latin1"), utf8("21.5°C\n")]);
+  const types = new TextLines().feed(bytes).map(({ type }) => type);
+  assert.deepEqual(types, ["skipped", "line"]);
+});
+
 test("any bytes give the same lines, however they are split into chunks", async () => {
   const piece = fc.oneof(
     fc.uint8Array({ maxLength: 700 }),

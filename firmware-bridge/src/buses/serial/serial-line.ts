@@ -1,7 +1,6 @@
 // Parses the output of a "box", which is a microcontroller such as an Arduino on a serial port.
 // `TextLines` splits the bytes into lines, and `readSerialLine` turns each line into readings.
 
-import { fromUtf8 } from "#base/bytes/bytes";
 import { isAlarmKind } from "#base/readings/kind";
 import { type CurrentReading, readCurrentLine } from "#base/readings/lines/current";
 import { type LineError, lineError } from "#base/readings/lines/line-error";
@@ -10,6 +9,7 @@ import { LINE_LENGTH_MAX, type LineOptions } from "#base/readings/lines/read-lin
 import { type Passage, passageCounts } from "#base/readings/passage";
 import { isName } from "#base/readings/reading";
 import { mappingOf } from "#base/settings/values";
+import { decodeText } from "#base/text/decode-text";
 import { parseJson } from "#base/text/json";
 import type { Millis } from "#base/time/time";
 
@@ -128,7 +128,7 @@ export class TextLines {
       return;
     }
     this.state = "discarding";
-    events.push({ type: "skipped", reason: "too long", text: latin1(this.buffer) });
+    events.push({ type: "skipped", reason: "too long", text: showBytes(this.buffer) });
   }
 
   private endLine(events: LineEvent[]): void {
@@ -141,16 +141,12 @@ export class TextLines {
 }
 
 function parse(line: Uint8Array): LineEvent {
-  const text = fromUtf8(line);
+  const text = decodeText(line);
   if (text !== undefined) return { type: "line", text };
-
-  // Older sketches print the degree sign in Latin-1, as in `Temp: 21.5°C`. Accept such a line if
-  // everything except its `°C` and `°F` is printable ASCII.
-  const latin1Text = latin1(line);
-  if (/^[\t -~]+(°[CF][\t -~]*)+$/.test(latin1Text)) return { type: "line", text: latin1Text };
-  return { type: "skipped", reason: "not text", text: latin1Text };
+  return { type: "skipped", reason: "not text", text: showBytes(line) };
 }
 
-function latin1(bytes: Uint8Array): string {
+/** Writes one character for each byte, so that a diagnosis can quote and recognise binary data. */
+function showBytes(bytes: Uint8Array): string {
   return Array.from(bytes, (byte) => String.fromCharCode(byte)).join("");
 }

@@ -1,15 +1,17 @@
 // The subcommands of `network` for routers and access points that report hosts.
 
 import { createInterface } from "node:readline";
+import { Readable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Command } from "commander";
 import { EXIT, ExitError } from "#base/exit";
 import { canonicalMac } from "#base/mac";
+import { decodeChunks, InvalidText } from "#base/text/decode-text";
 import { SECOND_MS } from "#base/time/time";
 import { type ReceivedDocument, receivedSchema, reporterSchema } from "#office/network/schemas";
 import type { Cli } from "../../cli.ts";
 import { countOf, localTime } from "../../format.ts";
-import { apiAction, parseSeconds, type RunWork } from "../../options.ts";
+import { apiAction, encodingOption, parseSeconds, type RunWork } from "../../options.ts";
 import { hasKeyboard } from "../../prompt.ts";
 
 /** If the input stays open, its lines are sent after this time. */
@@ -41,6 +43,7 @@ export function addReporterCommands(network: Command, run: RunWork): void {
       "the time until the next report, up to 1h (only needed if it is more than 5 minutes)",
       parseSeconds,
     )
+    .addOption(encodingOption("the list"))
     .action(run(report));
 
   const reporters = action("reporters", "list the routers and access points that report hosts");
@@ -54,6 +57,7 @@ interface ReportOptions {
   readonly reporter?: string;
   readonly building?: string;
   readonly interval?: number;
+  readonly encoding?: string;
 }
 
 async function report(cli: Cli, options: ReportOptions): Promise<number> {
@@ -66,7 +70,7 @@ async function report(cli: Cli, options: ReportOptions): Promise<number> {
   const query = new URLSearchParams({ reporter, building, interval_s: String(interval ?? "") });
   let total: ReceivedDocument = { reporter, accepted: 0, skipped: 0, rejected: 0, errors: [] };
   let linesBefore = 0;
-  for await (const sightings of readBatches(cli.signal)) {
+  for await (const sightings of readBatches(cli.signal, options)) {
     const sent = await cli.api.post(
       `/v1/network/sightings?${query}`,
       { sightings },
@@ -98,11 +102,17 @@ async function report(cli: Cli, options: ReportOptions): Promise<number> {
  * Yields the lines of standard input in batches, or in a single batch if the input ends soon. For
  * an empty input, it yields one blank line, so that a report is still sent.
  */
-async function* readBatches(signal: AbortSignal): AsyncGenerator<readonly string[]> {
-  const input = createInterface({ input: process.stdin, signal, crlfDelay: Infinity });
+async function* readBatches(
+  signal: AbortSignal,
+  { encoding }: ReportOptions,
+): AsyncGenerator<readonly string[]> {
+  const text = Readable.from(decodeChunks(process.stdin, encoding));
+  const input = createInterface({ input: text, signal, crlfDelay: Infinity });
   const waiting: string[] = [];
   let isOpen = true;
   input.on("line", (line) => waiting.push(line));
+  // The decoder can also fail after the lines are closed. Its error is reported below.
+  for (const stream of [text, input]) stream.on("error", () => input.close());
   const closed = new Promise((resolve) => input.once("close", resolve)).then(() => {
     isOpen = false;
   });
@@ -112,6 +122,8 @@ async function* readBatches(signal: AbortSignal): AsyncGenerator<readonly string
     let waits = 0;
     while (isOpen || waiting.length > 0) {
       await Promise.race([closed, sleep(BATCH_MS, undefined, { ref: false })]);
+      // Don't send a part of the list, because the people in the rest would seem to have left.
+      if (text.errored) throw explainReadError(text.errored);
       if (waiting.length === 0) continue;
 
       // Lines that start with a MAC address stand alone. Any other output is treated as a table.
@@ -123,10 +135,22 @@ async function* readBatches(signal: AbortSignal): AsyncGenerator<readonly string
       hasSent = true;
       yield waiting.splice(0, isTable ? waiting.length : BATCH_LINES_MAX);
     }
+    if (text.errored) throw explainReadError(text.errored);
     if (!hasSent && !signal.aborted) yield [""];
   } finally {
     input.close();
+    // The decoder is still waiting for input, which would keep the command running.
+    process.stdin.destroy();
   }
+}
+
+function explainReadError(error: Error): ExitError {
+  const message =
+    error instanceof InvalidText
+      ? "Some characters in the list can't be read. Name its encoding with --encoding. For a " +
+        "list from Windows, try --encoding windows-1252."
+      : `Can't read standard input: ${error.message}`;
+  return new ExitError(EXIT.failed, message);
 }
 
 const STATES = {

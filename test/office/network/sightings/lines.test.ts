@@ -164,7 +164,10 @@ test("the API accepts sightings as JSON, or as text the way curl and wget send i
   };
 
   const latin1 = Buffer.from(`${MAC} José\r\nnonsense\r\n`, "latin1");
-  assert.deepEqual(await post(latin1, "application/x-www-form-urlencoded"), ["Router", 1, [2]]);
+  assert.equal(await post(latin1, "application/x-www-form-urlencoded"), 400);
+  assert.deepEqual(await post(latin1, "text/plain; charset=windows-1252"), ["Router", 1, [2]]);
+  const utf16 = Buffer.from(`\ufeff${MAC} José\r\n`, "utf16le");
+  assert.deepEqual(await post(utf16, "application/x-www-form-urlencoded"), ["Router", 1, []]);
   assert.deepEqual(await post("no hosts\n", "text/plain"), ["Router", 0, []]);
   assert.equal(await post("", "text/plain"), 422);
   assert.equal(await post(""), 422);
