@@ -44,6 +44,21 @@ export interface ChannelDevice {
   countRefusal(label: string): void;
 }
 
+/** The readings of a channel that have all had its present value. */
+export interface Streak {
+  readonly value: number;
+  /** When the first and the last of them were measured, and how many there were. */
+  readonly firstMs: Millis;
+  lastMs: Millis;
+  count: number;
+  /** When any Pi last saw the value change, or -Infinity if none has. */
+  changedMs: Millis;
+  /** The smallest change so far, or Infinity if there has been none. */
+  readonly stepMin: number;
+  /** Whether the device was stuck at this value before the Pi restarted. */
+  readonly wasStuck: boolean;
+}
+
 /** A single bad value may be a transmission error. This many in a row are a fault. */
 const BAD_VALUES_UNTIL_FAULT = 2;
 
@@ -62,6 +77,8 @@ export class Channel {
   findLimits = (): Limits => FIRST_LIMITS;
   /** Only set for a sensor that decides for itself when to send. */
   pauses: Pauses | undefined;
+  /** Is set by the stage that finds stuck devices, once a reading has reached it. */
+  streak: Streak | undefined;
   isStale = false;
   isOverdue = false;
   fault: Fault | undefined;

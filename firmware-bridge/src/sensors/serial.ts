@@ -38,7 +38,7 @@ import {
   type SensorHealth,
   toReading,
 } from "./sensor.ts";
-import { SCRIPT_STAGES } from "./stages/lists.ts";
+import { BOARD_STAGES } from "./stages/lists.ts";
 
 /** The delay before reopening a port starts at the minimum, and doubles up to the maximum. */
 const REOPEN_PAUSE_MS_MIN = SECOND_MS;
@@ -67,7 +67,7 @@ export function createSerialSensor(
   open: OpenByteStream,
   deps: SensorDeps,
 ): Sensor {
-  return new FilteredSensor(new SerialDriver(config, open, deps), SCRIPT_STAGES, config, deps);
+  return new FilteredSensor(new SerialDriver(config, open, deps), BOARD_STAGES, config, deps);
 }
 
 /** The sensor is only healthy if the port stays open and the board's lines are usable. */

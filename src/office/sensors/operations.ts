@@ -5,7 +5,7 @@ import * as v from "valibot";
 import { diagnose } from "#base/problems/diagnoses";
 import { deviceFault } from "#base/problems/fault-error";
 import { SeededRandom } from "#base/random";
-import { isBooleanKind, isKind, isPlausible, unitOf } from "#base/readings/kind";
+import { fitToRange, isBooleanKind, isKind, unitOf } from "#base/readings/kind";
 import { newId } from "#base/text/readable-id";
 import { hashOf } from "#base/text/room-name";
 import { described, kindParameter, list, optionalField, textParameter } from "#feature/fields";
@@ -147,8 +147,11 @@ function discoveredDocuments(devices: Devices): readonly DiscoveredDeviceDocumen
         settings: settings ? toApiSettings(settings) : null,
         needs_password: discovered.needsPassword === 1,
         ...(isSignal(signal) && { signal: Math.round(signal) }),
-        values: discovered.values.flatMap(({ kind, value }) => {
-          if (!isKind(kind) || !isPlausible(kind, value)) return [];
+        values: discovered.values.flatMap(({ kind, value: measured }) => {
+          if (!isKind(kind)) return [];
+
+          const value = fitToRange(kind, measured);
+          if (value === undefined) return [];
           return { kind, value: isBooleanKind(kind) ? value === 1 : value, unit: unitOf(kind) };
         }),
       };

@@ -179,6 +179,7 @@ test("an Inkbird is recognised by name, as its company ID holds the temperature"
   assert.equal(byName("sps", "6608a8110000005a08"), "temperature 21.5, humidity 45.2, battery 90");
   assert.equal(byName("tps", "660800000000005a08"), "temperature 21.5, battery 90");
   assert.equal(byName("sps", "0000ffff0000005a08"), "", "a garbled packet");
+  assert.match(byName("sps", "6608ba270000005a08") ?? "", /humidity 101.7/, "saturated air");
   // A temperature of 17.94 °C has the same bytes as Aranet's company ID.
   assert.match(byName("sps", "0207a8110000005a08") ?? "", /^temperature 17.94/);
 });

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { silentLog } from "#base/log";
 import { SeededRandom } from "#base/random";
-import { isPlausible } from "#base/readings/kind";
+import { fitToRange } from "#base/readings/kind";
 import { BlockingBudget } from "#firmware-bridge/buses/blocking-budget";
 import { hwmonChannels, iioChannels } from "#firmware-bridge/buses/sysfs/devices";
 import { LinuxFiles } from "#firmware-bridge/buses/sysfs/linux";
@@ -146,13 +146,16 @@ test("the values of a broken chip stay implausible, whichever units are tried", 
   for (const name of ["some", "bme680", "mh-z19b"]) {
     for (const [file, text] of cases) {
       const { kind, value } = await measure({ name, [file]: text });
-      assert.ok(!isPlausible(kind, value), `${name}: ${file}`);
+      assert.equal(fitToRange(kind, value), undefined, `${name}: ${file}`);
     }
   }
 
   const unscaled = { name: "some", in_temp_raw: "7000", in_temp_scale: "0.000000000" };
   await assert.rejects(measure(unscaled), /in_temp_scale is 0/);
-  assert.equal((await measure({ name: "htu21", in_humidityrelative_input: "101200" })).value, 100);
+  assert.equal(
+    (await measure({ name: "bme680", in_humidityrelative_input: "101.2" })).value,
+    101.2,
+  );
 });
 
 test("a sensor isn't failing if its only broken measurement is left out", async () => {

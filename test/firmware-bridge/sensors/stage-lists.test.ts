@@ -8,6 +8,7 @@ import { HOUR_MS } from "#base/time/time";
 import { FilteredSensor } from "#firmware-bridge/sensors/filtered-sensor";
 import type { FilterSpec } from "#firmware-bridge/sensors/filters/filter-spec";
 import type { Sensor } from "#firmware-bridge/sensors/sensor";
+import * as lists from "#firmware-bridge/sensors/stages/lists";
 import { CHIP_STAGES, WIRELESS_STAGES } from "#firmware-bridge/sensors/stages/lists";
 import { ManualClock, ManualTimers } from "../../support/manual-time.ts";
 
@@ -41,7 +42,7 @@ function startSensor(
     timers.advance(afterMs);
     emit({ sensor: "climate", kind, value, simulated: false, everyMs: 10_000 });
   };
-  return { sensor, readings, measure, timers, lines };
+  return { sensor, readings, measure, clock, timers, lines };
 }
 
 test("a temperature offset corrects the humidity", () => {
@@ -117,6 +118,116 @@ test("a value that is stuck for a day is ignored until it changes, even after a 
   assert.deepEqual(restarted.readings, []);
   for (const value of [21.54, 21.53]) restarted.measure("temperature", value);
   assert.deepEqual(restarted.sensor.health(), { state: "ok" });
+});
+
+test("a value just beyond a natural limit counts as that limit, but a failure doesn't", () => {
+  const cases = [
+    ["humidity", 101.7, 100],
+    ["humidity", 118.99, undefined],
+    ["humidity", 0, undefined],
+    ["light", -0.3, 0],
+    ["pm25", -0.4, 0],
+    ["pm25", -1, undefined],
+    ["temperature", 70.1, undefined],
+    ["energy", -0.1, undefined],
+    ["motion", 1.1, undefined],
+  ] as const;
+  for (const stages of Object.values(lists)) {
+    for (const [kind, value, expected] of cases) {
+      const { readings, measure } = startSensor({}, undefined, stages);
+      measure(kind, value);
+      assert.equal(readings[0]?.value, expected, `${kind} ${value}`);
+    }
+  }
+});
+
+/** Measures some values every hour. They can depend on the number of the hour. */
+function measureHourly(
+  { measure, timers }: ReturnType<typeof startSensor>,
+  hours: number,
+  valuesAt: (hour: number) => { readonly [K in Kind]?: number },
+) {
+  for (let hour = 0; hour < hours; hour++) {
+    timers.advance(HOUR_MS);
+    for (const [kind, value] of Object.entries(valuesAt(hour)))
+      measure(kind as Kind, value ?? 0, 0);
+  }
+}
+
+const DEVICE_STAGES = [CHIP_STAGES, lists.BOARD_STAGES, WIRELESS_STAGES];
+
+test("a device whose values can rightly stay the same is never stuck", () => {
+  const devices: Record<string, Parameters<typeof measureHourly>[2]> = {
+    "whole degrees": () => ({ temperature: 18 }),
+    "half degrees": () => ({ temperature: 18.5 }),
+    "whole °F": () => ({ temperature: 17.78 }),
+    "whole degrees with an offset": (hour) => ({ temperature: hour === 0 ? 18.7 : 17.7 }),
+    "a DHT11": (hour) => ({ temperature: 18, humidity: 45 + (hour % 3) }),
+    "a DHT11 in a cellar": () => ({ temperature: 12, humidity: 95 }),
+    "another value changes": (hour) => ({ temperature: 12.3, co2: 420 + (hour % 2) }),
+    "saturated air": (hour) => ({ humidity: hour === 0 ? 99.9 : 100 }),
+    "an empty room": () => ({ co2: 400, light: 0, pm25: 0, motion: 0, contact: 1, count: 0 }),
+    "a plug and a leak": () => ({ power: 0, energy: 1.23, voltage: 230.1, leak: 1 }),
+    "a busy room": (hour) => ({ motion: hour % 20 === 0 ? 0 : 1 }),
+  };
+  for (const stages of DEVICE_STAGES) {
+    for (const [name, valuesAt] of Object.entries(devices)) {
+      const fixture = startSensor({}, undefined, stages);
+      measureHourly(fixture, 96, valuesAt);
+      assert.deepEqual(fixture.sensor.health(), { state: "ok" }, name);
+    }
+  }
+});
+
+test("a frozen device loses its measurements but not its alarm, until any value changes", () => {
+  for (const stages of DEVICE_STAGES) {
+    const fixture = startSensor({}, undefined, stages);
+    const { sensor, readings, measure } = fixture;
+    const others = { co2: 600, leak: 1 };
+    measureHourly(fixture, 25, (hour) => ({ temperature: hour === 0 ? 18.1 : 18, ...others }));
+    assert.equal(sensor.health().state, "ok");
+
+    measureHourly(fixture, 1, () => ({ temperature: 18, ...others }));
+    const stuck = fault("sensor-stuck", { kind: "temperature", value: 18, stuck_s: 86_400 });
+    const isFresh = (kind: Kind) => readings.findLast((one) => one.kind === kind)?.everyMs !== 0;
+    assert.deepEqual(sensor.health(), { state: "failing", fault: stuck });
+    assert.deepEqual(
+      [isFresh("temperature"), isFresh("co2"), isFresh("leak")],
+      [false, false, true],
+    );
+
+    measure("co2", 601);
+    measure("temperature", 18);
+    assert.deepEqual([sensor.health().state, isFresh("temperature")], ["ok", true]);
+  }
+});
+
+test("endless motion is ignored until it pauses, even if it was reported once, or after a restart", () => {
+  const fixture = startSensor({}, undefined, WIRELESS_STAGES);
+  fixture.measure("motion", 1);
+  measureHourly(fixture, 24, (hour) => ({ light: 100 * hour }));
+  const health = fixture.sensor.health();
+  const stuck = health.state === "failing" ? health.fault : assert.fail("it isn't stuck");
+  assert.deepEqual([stuck.type, stuck.figures.kind], ["sensor-stuck", "motion"]);
+  assert.equal(fixture.readings.at(-1)?.value, 2_300, "the light is still used");
+
+  const { sensor, readings, measure } = startSensor({}, stuck, lists.PIN_STAGES);
+  measure("motion", 1);
+  assert.deepEqual([sensor.health(), readings], [health, []]);
+  for (const value of [0, 1]) measure("motion", value);
+  assert.deepEqual([sensor.health().state, readings.at(-1)?.value], ["ok", 1]);
+});
+
+test("a device isn't stuck if another Pi has heard it change", () => {
+  const fixture = startSensor({}, undefined, WIRELESS_STAGES);
+  const { sensor, clock } = fixture;
+  measureHourly(fixture, 48, (hour) => {
+    const takenMs = clock.monotonicMs();
+    sensor.adopt({ sensor: "climate", kind: "motion", value: 0, takenMs });
+    sensor.adopt({ sensor: "climate", kind: "temperature", value: 21 + (hour % 2), takenMs });
+    return { temperature: 21.3, motion: 1 };
+  });
+  assert.equal(sensor.health().state, "ok");
 });
 
 test("a wireless temperature spike is ignored, even after an hour's gap or if it is resent", () => {

@@ -21,7 +21,6 @@ import {
   holdWirelessSpikes,
 } from "#firmware-bridge/sensors/stages/sender-spikes";
 import { holdChipSpikes } from "#firmware-bridge/sensors/stages/spikes";
-import { refuseStuck } from "#firmware-bridge/sensors/stages/stuck";
 import { expireWirelessValue } from "#firmware-bridge/sensors/stages/wireless-freshness";
 import { ManualClock, ManualTimers } from "../../support/manual-time.ts";
 
@@ -175,14 +174,6 @@ test("a temperature from a cache is held until it is three hours old, and is the
 
   send(21, 0, { ageMs: 3 * HOUR_MS + MINUTE_MS });
   assert.deepEqual(values, [21]);
-});
-
-test("a temperature counts as stuck after a day without change, but a contact never does", () => {
-  const { send, values } = startStages([refuseStuck, expireOnSchedule]);
-  for (const afterMs of [0, DAY_MS - 1, 1]) send(21.5, afterMs);
-  send(21.6);
-  for (const afterMs of [0, 10 * DAY_MS]) send(1, afterMs, { kind: "contact" });
-  assert.deepEqual(values, [21.5, 21.5, 21.6, 1, 1]);
 });
 
 test("without configured filters, only the deadband holds an unchanged value back", () => {

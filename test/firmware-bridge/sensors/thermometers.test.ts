@@ -27,11 +27,11 @@ function wired(Driver: I2cDriverClass<object>, ...answers: (readonly number[])[]
   return { commands, measure, identify: () => fixture.finish(Driver.identify(place, access)) };
 }
 
-test("an SHT4x gives the datasheet's values, with humidity limited to 0 to 100 %", async () => {
+test("an SHT4x gives the datasheet's values, and doesn't hide an impossible humidity", async () => {
   for (const [words, values] of [
     [[0x6666, 0x8000], "25.00 56.50"],
-    [[0, 0], "-45.00 0.00"],
-    [[0xffff, 0xffff], "130.00 100.00"],
+    [[0, 0], "-45.00 -6.00"],
+    [[0xffff, 0xffff], "130.00 119.00"],
   ] as const) {
     const { measure, commands } = wired(Sht4xDriver, words.flatMap(wordWithCrc));
     assert.deepEqual([await measure(), commands], [values, ["fd"]]);

@@ -42,7 +42,7 @@ export async function walkPlatforms(context: TestContext, steadyMs: Millis): Pro
   let minute = 0;
   let isStopped = false;
 
-  // A chip that gives exactly one value for a day is stuck, so it has noise below the deadband.
+  // A real chip has noise, which stays below the deadband.
   const degC = () => 21 + (minute % 2) / 100;
   const measure = async () => {
     if (isStopped) throw new Error("no answer");

@@ -23,6 +23,8 @@ export const SPELLINGS: readonly (readonly [label: string, value: string, Readin
   ["temperature", "70.7 *F", WARM],
   ["temp_K", "294.65", WARM],
   ["Relative humidity", "44 %", { humidity: 44 }],
+  ["Humidity", "101.7 %", { humidity: 100 }],
+  ["Light", "-0.3 lx", { light: 0 }],
   ["CO₂ [ppm]", "760", { co2: 760 }],
   ["Pressure", "100900 Pa", { pressure: 1009 }],
   ["PM2.5", "12 µg/m³", { pm25: 12 }],

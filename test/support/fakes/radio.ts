@@ -60,6 +60,16 @@ const tenths = (degrees: number) => [
 export const thermometer = (address: string, degrees: number, battery = 90) =>
   packet(address, BTHOME, [0x40, 0x01, battery, 0x45, ...tenths(degrees)]);
 
+/** BTHome's humidity in hundredths of a percent. */
+export function hygrometer(address: string, percent: number) {
+  const hundredths = Math.round(100 * percent);
+  return packet(address, BTHOME, [0x40, 0x03, hundredths & 0xff, hundredths >> 8]);
+}
+
+/** BTHome's binary object "motion". */
+export const motionSensor = (address: string, value: number) =>
+  packet(address, BTHOME, [0x40, 0x21, value]);
+
 /** BTHome, from a sensor that sends only changes. */
 export const contact = (address: string, state: "open" | "closed") =>
   packet(address, BTHOME, [0x44, 0x2d, Number(state === "open")]);

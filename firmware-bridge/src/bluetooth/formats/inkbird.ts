@@ -4,6 +4,7 @@
 // A packet has nine bytes. The temperature is at offset 0 and the humidity at offset 2, both in
 // hundredths. The battery level is at offset 7.
 
+import { fitToRange } from "#base/readings/kind";
 import { climate, type Decoder, dataWithId } from "./format.ts";
 
 /** The names that the models with and without a humidity sensor advertise, respectively. */
@@ -26,10 +27,11 @@ export const decodeInkbird: Decoder = ({ name = "", manufacturerData }) => {
   // Even a "tps" model's humidity is used, if it sends a real value.
   const hasHumidity = name === "sps" || !NO_HUMIDITY.includes(humidityHundredths);
   const battery = data.readUInt8(7);
+  const humidity = humidityHundredths / 100;
   // These thermometers send a garbled packet now and then.
-  if (battery > 100 || (hasHumidity && humidityHundredths > 10_000))
-    return { ...sender, values: [] };
+  const isTooHumid = humidity > 100 && fitToRange("humidity", humidity) === undefined;
+  if (battery > 100 || (hasHumidity && isTooHumid)) return { ...sender, values: [] };
 
-  const values = climate(data.readInt16LE(0) / 100, humidityHundredths / 100);
+  const values = climate(data.readInt16LE(0) / 100, humidity);
   return { ...sender, values: hasHumidity ? values : values.slice(0, 1), battery };
 };

@@ -6,7 +6,7 @@
 import { dirname } from "node:path/posix";
 import { diagnose } from "#base/problems/diagnoses";
 import { type Diagnosis, DiagnosisError } from "#base/problems/diagnosis";
-import { isPlausible, KIND_NAMES, type Kind, propertiesOf } from "#base/readings/kind";
+import { fitToRange, KIND_NAMES, type Kind, propertiesOf } from "#base/readings/kind";
 import type { SensorFiles } from "./port.ts";
 
 /** A value that a kernel driver measures. */
@@ -255,11 +255,6 @@ const MILLI_SCALE_MIN = 0.1;
 const OFFSET_IS_SCALED = /^icp101/;
 /** hwmon counts in thousandths. */
 const HWMON_FACTOR = 1e-3;
-/**
- * In saturated air, some chips report up to this humidity, which we clamp to 100%. A failed read in
- * which all bits are 1 gives a higher value, so it is still rejected.
- */
-const WET_AIR_MAX = 115;
 
 /** Converts a channel's numbers to our unit. The caller must check that the result is plausible. */
 export function fromKernel(
@@ -270,10 +265,8 @@ export function fromKernel(
   const reported = OFFSET_IS_SCALED.test(name) ? raw * scale + offset : (raw + offset) * scale;
   const usualFactor = subsystem === "hwmon" ? HWMON_FACTOR : iioFactor(kind, scale);
   const exception = OTHER_UNITS.find(([chips, ofKind]) => ofKind === kind && chips.test(name));
-  const values = (exception?.[2] ?? [usualFactor])
-    .map((factor) => reported * factor)
-    .map((value) => (kind === "humidity" && value <= WET_AIR_MAX ? Math.min(100, value) : value));
-  return values.find((value) => isPlausible(kind, value)) ?? values[0] ?? reported;
+  const values = (exception?.[2] ?? [usualFactor]).map((factor) => reported * factor);
+  return values.find((value) => fitToRange(kind, value) !== undefined) ?? values[0] ?? reported;
 }
 
 /** The factor from an IIO channel's unit to ours. Some climate chips already report whole units. */

@@ -39,7 +39,7 @@ export class Sht4xDriver implements PolledDriver {
     const [temperature = 0, humidity = 0] = wordsOf(answer).map((word) => word / 65_535);
     return [
       { kind: "temperature", value: -45 + 175 * temperature },
-      { kind: "humidity", value: Math.min(100, Math.max(0, -6 + 125 * humidity)) },
+      { kind: "humidity", value: -6 + 125 * humidity },
     ];
   }
 }

@@ -1,7 +1,7 @@
 // Runs the filters from a sensor's settings. A "heartbeat" is a repeated report of a value that the
 // filters would hold back because it hasn't changed.
 
-import { isPlausible, propertiesOf } from "#base/readings/kind";
+import { fitToRange, propertiesOf } from "#base/readings/kind";
 import type { Reading } from "#base/readings/reading";
 import { SECOND_MS } from "#base/time/time";
 import type { Channel, CreateStage, Stage, Take } from "../channel.ts";
@@ -43,7 +43,7 @@ function runFilters(channel: Channel, specs: readonly FilterSpec[], next: Take):
     channel.setTimer("filters", delayMs, () => passOn(reading, chain?.tick(channel.nowMs())));
 
     if (value === undefined) return;
-    if (isPlausible(channel.kind, value)) next({ ...reading, value });
+    if (fitToRange(channel.kind, value) !== undefined) next({ ...reading, value });
     else channel.device.countRefusal(`implausible ${channel.kind}`);
   };
 

@@ -23,23 +23,28 @@ export const CHIP_STAGES: readonly CreateStage[] = [
   calibrate,
 ];
 
-/** For a GPIO pin or a simulated sensor, whose value can jump, or stay the same for days. */
+/** For a GPIO pin or a simulated sensor, whose value can jump. */
 export const PIN_STAGES: readonly CreateStage[] = [
   refuseImpossible,
+  refuseStuck,
   expireOnSchedule,
   applyFiltersOrDeadband,
   calibrate,
 ];
 
-/** For a script or a serial board. */
-export const SCRIPT_STAGES: readonly CreateStage[] = [
+/** For a serial board. */
+export const BOARD_STAGES: readonly CreateStage[] = [
   keepInOrder,
   refuseImpossible,
   holdScriptSpikes,
+  refuseStuck,
   expireScriptValue,
   applyFiltersOrLimitRepeats,
   calibrate,
 ];
+
+/** For a script, which may not measure at all, and so can repeat any value on purpose. */
+export const SCRIPT_STAGES = BOARD_STAGES.filter((stage) => stage !== refuseStuck);
 
 /** For a Bluetooth, MQTT or Wi-Fi device, which several Pis may listen to. */
 export const WIRELESS_STAGES: readonly CreateStage[] = [
@@ -47,6 +52,7 @@ export const WIRELESS_STAGES: readonly CreateStage[] = [
   refuseReportedFailure,
   refuseImpossible,
   holdWirelessSpikes,
+  refuseStuck,
   expireWirelessValue,
   applyFilters,
   calibrate,

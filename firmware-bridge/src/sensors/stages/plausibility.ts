@@ -2,16 +2,19 @@
 
 import { diagnose } from "#base/problems/diagnoses";
 import type { CodedDiagnosis } from "#base/problems/diagnosis";
-import { isPlausible, type Kind, propertiesOf, unitSymbol } from "#base/readings/kind";
+import { fitToRange, type Kind, propertiesOf, unitSymbol } from "#base/readings/kind";
 import type { CreateStage } from "../channel.ts";
 import { calibrated } from "../filters/filters.ts";
 
-/** Checks the calibrated value, because a filter such as `multiply` may convert its unit. */
+/**
+ * Checks the calibrated value, because a filter such as `multiply` may convert its unit. A value just
+ * beyond its range passes unchanged, and the last stage limits it once all offsets have been added.
+ */
 export const refuseImpossible: CreateStage = (channel, next) => ({
   take(reading) {
     const { kind, filters } = channel;
     const value = calibrated(filters, reading.value);
-    if (isPlausible(kind, value)) return next(reading);
+    if (fitToRange(kind, value) !== undefined) return next(reading);
 
     const reason = reading.unreadable ?? diagnoseImpossible("value-impossible", kind, value);
     channel.countBadValue(`implausible ${kind}`, reason);
@@ -31,9 +34,9 @@ export const refuseReportedFailure: CreateStage = (channel, next) => ({
   },
 });
 
-/** Returns an explanation if the value is outside its kind's range, or undefined if it's inside. */
+/** Returns an explanation if a value is impossible, or undefined if it can be used. */
 export function whyImpossible(kind: Kind, value: number): CodedDiagnosis | undefined {
-  if (isPlausible(kind, value)) return undefined;
+  if (fitToRange(kind, value) !== undefined) return undefined;
   return diagnoseImpossible("value-sent-impossible", kind, value);
 }
 

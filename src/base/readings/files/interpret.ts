@@ -5,7 +5,7 @@
 // different unit, such as 70 in a column that is assumed to be in °C.
 
 import { conversionOf } from "../convert-unit.ts";
-import { isPlausible, type Kind, unitOf } from "../kind.ts";
+import { fitToRange, type Kind, unitOf } from "../kind.ts";
 import { regularReadings } from "./changes.ts";
 import type { ColumnValues } from "./column.ts";
 import { type Meaning, placeSeries, type UnitSource } from "./meanings.ts";
@@ -273,16 +273,18 @@ function convertValues(
   for (const [runIndex, run] of units.entries()) {
     const unit = run.unit || usualUnit;
     const convert = conversionFrom(kind, unit);
+    const toValue = (written: number) =>
+      fitToRange(kind, convert?.(written) ?? Number.NaN) ?? Number.NaN;
     const end = units[runIndex + 1]?.from ?? values.length;
     for (let index = run.from; index < end; index++) {
       const written = values[index] ?? Number.NaN;
       if (Number.isNaN(written)) continue;
 
-      const value = convert?.(written) ?? Number.NaN;
-      let isPossible = isPlausible(kind, value);
+      const value = toValue(written);
+      let isPossible = !Number.isNaN(value);
       for (const list of extremes) {
-        list[index] = convert?.(list[index] ?? 0) ?? Number.NaN;
-        isPossible &&= isPlausible(kind, list[index] ?? 0);
+        list[index] = toValue(list[index] ?? 0);
+        isPossible &&= !Number.isNaN(list[index]);
       }
 
       if (isPossible) {

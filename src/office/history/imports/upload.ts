@@ -5,7 +5,7 @@
 
 import { toHex } from "#base/bytes/bytes";
 import { refusal } from "#base/problems/refusals";
-import { isPlausible, unitOf } from "#base/readings/kind";
+import { fitToRange, unitOf } from "#base/readings/kind";
 import { DAY_MS, SECOND_MS } from "#base/time/time";
 import type { Caller } from "#feature/caller";
 import type { FeatureContext } from "#feature/feature";
@@ -47,10 +47,9 @@ export class ImportUpload {
     const { kind, start, offsets_s: offsets, values, summaries } = sent;
     // This only works out the room's key. A new room isn't stored until `finish`.
     const { room } = findOrAddRoom(sent.room, context.use(roomsFeature));
-    checkValues(sent);
 
     const nowMs = officeNowMs(context);
-    const all = listReadings(sent);
+    const all = listReadings(fitValues(sent));
     const past = all.filter(({ atMs }) => atMs <= nowMs);
     const readings = past.filter(({ atMs }) => atMs >= 0);
 
@@ -152,12 +151,19 @@ function listReadings({ start, offsets_s, values, summaries }: UploadedReadings)
   }));
 }
 
-function checkValues({ kind, values, summaries }: UploadedReadings): void {
-  const all = values.concat(summaries?.minimums ?? [], summaries?.maximums ?? []);
-  const impossible = all.find((value) => !isPlausible(kind, value));
-  if (impossible === undefined) return;
-  throw new Refused(
-    422,
-    refusal("import-value-impossible", { value: impossible, kind, unit: unitOf(kind) }),
-  );
+/** Limits the values to their kind's range. Throws `Refused` if one of them is impossible. */
+function fitValues(sent: UploadedReadings): UploadedReadings {
+  const { kind, values, summaries } = sent;
+  const fit = (value: number) => {
+    const fitted = fitToRange(kind, value);
+    if (fitted !== undefined) return fitted;
+    throw new Refused(422, refusal("import-value-impossible", { value, kind, unit: unitOf(kind) }));
+  };
+
+  const fitted = { ...sent, values: values.map(fit) };
+  if (summaries === undefined) return fitted;
+
+  const { minimums, maximums } = summaries;
+  const extremes = { minimums: minimums.map(fit), maximums: maximums.map(fit) };
+  return { ...fitted, summaries: { ...summaries, ...extremes } };
 }

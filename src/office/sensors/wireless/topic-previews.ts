@@ -5,7 +5,7 @@ import type { BrokerText, DeviceBroker } from "#base/device-broker";
 import type { Fault } from "#base/problems/fault";
 import { deviceFault, faultOfError } from "#base/problems/fault-error";
 import { problemSentence } from "#base/problems/sentence";
-import { isBooleanKind, unitOf } from "#base/readings/kind";
+import { fitToRange, isBooleanKind, unitOf } from "#base/readings/kind";
 import { readCurrentLine } from "#base/readings/lines/current";
 import { isHarmless } from "#base/readings/lines/parsed-line";
 import type { LineOptions } from "#base/readings/lines/read-line";
@@ -52,7 +52,7 @@ export class TopicPreviews {
     const { readings, errors } = readCurrentLine(text, options, this.deps.clock.wallMs());
     const values = readings.map(({ written: { kind }, value }) => ({
       kind,
-      value: isBooleanKind(kind) ? value === 1 : value,
+      value: isBooleanKind(kind) ? value === 1 : (fitToRange(kind, value) ?? value),
       unit: unitOf(kind),
     }));
     const [impossible] = values.flatMap(

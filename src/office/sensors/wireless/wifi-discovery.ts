@@ -7,7 +7,7 @@ import { parseMac } from "#base/mac";
 import { englishOf } from "#base/problems/diagnosis";
 import { fault } from "#base/problems/fault";
 import { sample } from "#base/random";
-import { isPlausible } from "#base/readings/kind";
+import { fitToRange } from "#base/readings/kind";
 import { DEVICE_NAME_LENGTH_MAX } from "#base/readings/reading";
 import { rendezvous } from "#base/rendezvous";
 import { TooLong } from "#base/text/json";
@@ -242,7 +242,7 @@ export class WifiDiscovery {
         what,
         where: address,
         ...(settings && { settings: { ...settings, name, address } }),
-        values: values.filter(({ kind, value }) => isPlausible(kind, value)),
+        values: values.filter(({ kind, value }) => fitToRange(kind, value) !== undefined),
         needsPassword,
       };
       return toDiscoveredDevice(context.self, found) ?? [];

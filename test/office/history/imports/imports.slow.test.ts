@@ -137,6 +137,19 @@ test("the rows of an export keep their range, weight and duration on every Pi", 
   assert.deepEqual([report?.bad_air_h, report?.used_h], [1.5, null]);
 });
 
+test("an uploaded humidity of 101.7% counts as 100%, but a failed reading is refused", async (t) => {
+  const { office, lab, todayMs } = await startOffice(t);
+  const humidity = (percent: number) => [
+    { ...createSeries(todayMs - DAY_MS, todayMs, percent), kind: "humidity" as const },
+  ];
+  await assert.rejects(importInto(lab, humidity(119)), { status: 422 });
+  await importInto(lab, humidity(101.7));
+
+  const path = "/v1/history?room=lab&kind=humidity&from=-2d&step=1d";
+  const { points } = await office.wait(lab.call<HistoryDocument>(`GET ${path}`));
+  assert.deepEqual(new Set(points.flatMap(([, ...figures]) => figures)), new Set([100]));
+});
+
 test("an interrupted upload has no effect, and its space is freed", async (t) => {
   const { office, lab, todayMs } = await startOffice(t);
   const file = [{ ...createSeries(todayMs - 300 * DAY_MS, todayMs, 22), room: "Attic" }];
