@@ -3,6 +3,7 @@
 
 import { type HttpReply, type HttpRequest, reasonOf, request } from "#base/http-request";
 import { type Diagnosis, englishOf } from "#base/problems/diagnosis";
+import { backoffMs } from "#base/time/backoff";
 import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 
 /** The result of sending something to another system. */
@@ -31,7 +32,6 @@ export const DELIVERED: Delivery = { outcome: "delivered" };
 /** The retry delay doubles up to a maximum, which limits how long a recovery can take. */
 const PAUSE_MS_MIN = SECOND_MS;
 const PAUSE_MS_MAX = MINUTE_MS;
-const DOUBLINGS_MAX = 20;
 /** A refused login is retried after this time, in case someone has fixed the problem. */
 export const REFUSED_MS = 10 * MINUTE_MS;
 /** After this long without success, another node takes over. */
@@ -46,10 +46,10 @@ const TEMPORARY_STATUSES: readonly number[] = [408, 425, 429];
  * random number in [0, 1), which keeps the nodes from retrying at the same time.
  */
 export function pauseMs(failures: number, jitter: number): Millis {
-  const doubled = PAUSE_MS_MIN * 2 ** Math.min(Math.max(0, failures - 1), DOUBLINGS_MAX);
+  const baseMs = backoffMs(Math.max(0, failures - 1), PAUSE_MS_MIN, PAUSE_MS_MAX);
 
   // Vary the delay by up to 25% in either direction.
-  return Math.min(PAUSE_MS_MAX, doubled) * (0.75 + jitter / 2);
+  return baseMs * (0.75 + jitter / 2);
 }
 
 /**

@@ -8,6 +8,7 @@ import { diagnosisOfError } from "#base/problems/fault-error";
 import { jittered } from "#base/random";
 import type { Kind } from "#base/readings/kind";
 import type { Reading } from "#base/readings/reading";
+import { backoffMs } from "#base/time/backoff";
 import { withDeadline } from "#base/time/deadline";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { HealthWatch } from "./health-watch.ts";
@@ -78,7 +79,7 @@ export class PolledSensor implements Sensor {
    * success.
    */
   private readonly watch: HealthWatch;
-  private retryMs = RETRY_MS_MIN;
+  private retries = 0;
   /** Undefined while the sensor is stopped. */
   private emit: ((reading: Reading) => void) | undefined;
   private cancelTimer: (() => void) | undefined;
@@ -133,7 +134,7 @@ export class PolledSensor implements Sensor {
       else if (missing === undefined) this.watch.works();
       else this.watch.fails(missing, (detail) => fault("sensor-value-failing", { detail }));
 
-      this.retryMs = RETRY_MS_MIN;
+      this.retries = 0;
       for (const measurement of measurements) this.report(measurement);
 
       const { updateIntervalMs } = this.config;
@@ -165,9 +166,9 @@ export class PolledSensor implements Sensor {
   }
 
   private nextRetryDelay(): Millis {
-    const pauseMs = jittered(this.deps.random, this.retryMs, RETRY_JITTER_SHARE);
     const longestMs = Math.max(RETRY_MS_MAX, this.config.updateIntervalMs);
-    this.retryMs = Math.min(longestMs, this.retryMs * 2);
-    return pauseMs;
+    const pauseMs = backoffMs(this.retries, RETRY_MS_MIN, longestMs);
+    this.retries += 1;
+    return jittered(this.deps.random, pauseMs, RETRY_JITTER_SHARE);
   }
 }

@@ -15,6 +15,7 @@ import { type LineOptions, splitItems } from "#base/readings/lines/read-line";
 import type { Passage } from "#base/readings/passage";
 import type { Reading } from "#base/readings/reading";
 import { parseJson } from "#base/text/json";
+import { backoffMs } from "#base/time/backoff";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import {
   forLog,
@@ -79,7 +80,7 @@ export class SerialDriver implements Sensor {
   private opening: Promise<void> | undefined;
   private cancelTimer: (() => void) | undefined;
   private openedMs = Number.NEGATIVE_INFINITY;
-  private pauseMs = REOPEN_PAUSE_MS_MIN;
+  private retries = 0;
   private readonly portHealth: HealthWatch;
   private readonly lineHealth: HealthWatch;
   /** Why the lines since the last reading were unusable. */
@@ -176,8 +177,9 @@ export class SerialDriver implements Sensor {
     if (this.emit === undefined) return;
 
     this.portHealth.fails(reason);
-    const afterMs = jittered(this.deps.random, this.pauseMs, REOPEN_JITTER_SHARE);
-    this.pauseMs = Math.min(REOPEN_PAUSE_MS_MAX, this.pauseMs * 2);
+    const pauseMs = backoffMs(this.retries, REOPEN_PAUSE_MS_MIN, REOPEN_PAUSE_MS_MAX);
+    const afterMs = jittered(this.deps.random, pauseMs, REOPEN_JITTER_SHARE);
+    this.retries += 1;
     this.cancelTimer = this.deps.timers.set(afterMs, () => {
       this.opening = this.tryOpen();
     });
@@ -210,7 +212,7 @@ export class SerialDriver implements Sensor {
     }
 
     // Only a valid line resets the backoff, because a faulty port can open and close forever.
-    this.pauseMs = REOPEN_PAUSE_MS_MIN;
+    this.retries = 0;
     this.portHealth.works();
     if (line.type === "hello") {
       this.deps.log.write("info", "serial device started", {

@@ -6,10 +6,11 @@
 import { equalBytes, toHex, utf8 } from "#base/bytes/bytes";
 import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
-import { codesOf, englishOf } from "#base/problems/diagnosis";
+import { codesOf, type Diagnosis, englishOf } from "#base/problems/diagnosis";
 import { TRANSIENT_MS } from "#base/problems/problem-types";
 import { rendezvous } from "#base/rendezvous";
 import type { Service } from "#base/service";
+import { backoffMs } from "#base/time/backoff";
 import { CLOCK_SET_S, DAY_MS, MINUTE_MS, type Millis, WALL_MS_MAX } from "#base/time/time";
 import { timeOnDay } from "#base/time/week";
 import type { FeatureContext } from "#feature/feature";
@@ -30,6 +31,11 @@ import { calendarTable } from "./tables.ts";
 const CHECK_MS = 5_000;
 /** How often a feed is fetched, and how often an unchanged `booked` reading is written again. */
 const REFRESH_MS = 5 * MINUTE_MS;
+/** The pause after a first failure. It doubles with each further failure. */
+const RETRY_MS_FIRST = 5_000;
+/** The longest pause while the server can't be reached, so that we soon notice the network's return. */
+const UNREACHABLE_MS_MAX = MINUTE_MS;
+const TOO_MANY_REQUESTS = 429;
 /** Today and the next seven days. */
 const DAYS = 8;
 /** Up to this many Pis try a failing feed, because some Pis may have no Internet access. */
@@ -70,6 +76,17 @@ interface Attempt {
   /** When to read the feed again, on the monotonic clock. */
   readonly nextMs: Millis;
   readonly content?: FeedContent | undefined;
+  /** Set while the attempts fail: when the first of them ended, and how many have followed it. */
+  readonly failing?: { readonly sinceMs: Millis; readonly retries: number };
+}
+
+/** Returns the pause after a failed attempt. */
+function retryPauseMs(reason: Diagnosis, retries: number): Millis {
+  const { code, values } = typeof reason === "string" ? {} : reason;
+  if (values?.status === TOO_MANY_REQUESTS) return REFRESH_MS;
+
+  const isUnreachable = code === "calendar-unreachable" || code === "calendar-timeout";
+  return backoffMs(retries, RETRY_MS_FIRST, isUnreachable ? UNREACHABLE_MS_MAX : REFRESH_MS);
 }
 
 /** Fetches this Pi's feeds, one at a time. */
@@ -206,13 +223,20 @@ export class FeedFetcher implements Service {
     // A successful answer has no value if the ETag shows that the feed hasn't changed.
     const content = answer.ok ? (answer.value ?? last.content) : undefined;
 
-    // Retry a first failure soon instead of reporting it. Otherwise, one lost request would show as
-    // a problem until the next refresh. A failure clears `content`, so a second one in a row is
-    // reported.
-    const mayBeTransient = !answer.ok && last.content !== undefined;
-    const nextMs = clock.monotonicMs() + (mayBeTransient ? TRANSIENT_MS : REFRESH_MS);
-    this.attempts.set(room, { ...last, nextMs, content });
-    if (mayBeTransient) return;
+    const { cacheKey } = last;
+    const nowMs = clock.monotonicMs();
+    if (answer.ok) this.attempts.set(room, { cacheKey, nextMs: nowMs + REFRESH_MS, content });
+    else {
+      const { sinceMs = nowMs, retries = -1 } = last.failing ?? {};
+      const failing = { sinceMs, retries: retries + 1 };
+      // If the feed has just worked, a short dropout isn't reported as a problem.
+      const mayBeTransient = last.content !== undefined && nowMs - sinceMs < TRANSIENT_MS;
+      const dueMs = nowMs + retryPauseMs(answer.error, failing.retries);
+      const nextMs = mayBeTransient ? Math.min(dueMs, sinceMs + TRANSIENT_MS) : dueMs;
+      const kept = mayBeTransient ? last.content : undefined;
+      this.attempts.set(room, { cacheKey, nextMs, failing, content: kept });
+      if (mayBeTransient) return;
+    }
 
     if (content?.skipped) context.counters.warn("can't read some events of a calendar", room);
     // After a failure, this Pi keeps the newest bookings that any Pi has.

@@ -4,6 +4,7 @@
 import type { Diagnosis } from "#base/problems/diagnosis";
 import { diagnosisOfError } from "#base/problems/fault-error";
 import { jittered } from "#base/random";
+import { backoffMs } from "#base/time/backoff";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { repeatEvery } from "#base/time/timers";
 import { HealthWatch } from "../../sensors/health-watch.ts";
@@ -43,7 +44,7 @@ export class LineWatch {
   private opening: Promise<void> | undefined;
   /** Cancels the only pending timer, which retries, marks the line as healthy, or rereads it. */
   private cancelTimer: (() => void) | undefined;
-  private retryMs = RETRY_MS_MIN;
+  private retries = 0;
   private readonly healthWatch: HealthWatch;
 
   constructor(
@@ -104,7 +105,7 @@ export class LineWatch {
 
       // The line only counts as healthy once it has stayed open for a while.
       this.cancelTimer = this.deps.timers.set(PORT_STEADY_MS, () => {
-        this.retryMs = RETRY_MS_MIN;
+        this.retries = 0;
         this.healthWatch.works();
         // Without a new read, a missed or misread change would last until the next change.
         if (line.reread === undefined) this.reopenLater(line);
@@ -129,8 +130,9 @@ export class LineWatch {
 
     this.healthWatch.fails(reason);
     const { random, timers } = this.deps;
-    const pauseMs = jittered(random, this.retryMs, RETRY_JITTER_SHARE);
-    this.retryMs = Math.min(RETRY_MS_MAX, this.retryMs * 2);
+    const baseMs = backoffMs(this.retries, RETRY_MS_MIN, RETRY_MS_MAX);
+    const pauseMs = jittered(random, baseMs, RETRY_JITTER_SHARE);
+    this.retries += 1;
     this.cancelTimer = timers.set(pauseMs, () => {
       this.opening = this.tryOpen();
     });

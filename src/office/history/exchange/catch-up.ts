@@ -23,6 +23,7 @@ import type { NodeId } from "#base/id";
 import { setNewest } from "#base/maps";
 import { sample } from "#base/random";
 import { rendezvous } from "#base/rendezvous";
+import { backoffMs } from "#base/time/backoff";
 import { pause } from "#base/time/deadline";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
@@ -282,7 +283,7 @@ export class CatchUp {
       // Confirm a denial soon, even after many failures, because answers are incomplete until then.
       const isUnconfirmed = outcome === "denied" && span.denials < DENIALS_MAX;
       const doublings = isUnconfirmed ? span.denials : span.failures;
-      const waitMs = Math.min(RETRY_MS_MAX, RETRY_MS_MIN * 2 ** doublings);
+      const waitMs = backoffMs(doublings, RETRY_MS_MIN, RETRY_MS_MAX);
       span.dueMs = this.context.clock.monotonicMs() + waitMs;
       span.failures += 1;
       if (outcome === "denied") span.denials += 1;

@@ -11,6 +11,7 @@
 // this node didn't know of that hash, the nodes that have more give it back in their turn.
 
 import { fromHex } from "#base/bytes/bytes";
+import { backoffMs } from "#base/time/backoff";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
 import type { Span } from "../charts.ts";
@@ -151,7 +152,7 @@ export class GiveBack {
   private planAttempt({ attempts }: AheadSpan): Millis {
     const { clock, random } = this.context;
     const spreadMs = this.spreadMs() * random.next();
-    return clock.monotonicMs() + Math.min(WAIT_MS_MAX, WAIT_MS_MIN * 2 ** attempts) + spreadMs;
+    return clock.monotonicMs() + backoffMs(attempts, WAIT_MS_MIN, WAIT_MS_MAX) + spreadMs;
   }
 
   private spreadMs(): Millis {

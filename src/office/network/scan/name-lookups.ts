@@ -3,6 +3,7 @@
 
 import type { Counters } from "#base/counters";
 import { isIpv4 } from "#base/ip";
+import { backoffMs } from "#base/time/backoff";
 import { HOUR_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { Neighbour } from "#firmware-bridge/network/arp-table";
 import type { LocalNetworks } from "#firmware-bridge/network/port";
@@ -68,7 +69,7 @@ export class NameLookups {
   }
 
   private async lookUp(host: KnownHost, ip: string, count: number, nowMs: Millis): Promise<void> {
-    const pauseMs = Math.min(REFRESH_MS, FIRST_PAUSE_MS * 2 ** count);
+    const pauseMs = backoffMs(count, FIRST_PAUSE_MS, REFRESH_MS);
     const tried = { count: count + 1, nextMs: nowMs + pauseMs };
     this.tries.set(host, tried);
 
