@@ -22,10 +22,17 @@ def milliseconds(time):
     return round((time if time.tzinfo else time.replace(tzinfo=ZONE)).timestamp() * 1000)
 
 
+def is_free(event):
+    shown_as = event.get("X-MICROSOFT-CDO-BUSYSTATUS")
+    if shown_as in ("FREE", "BUSY", "TENTATIVE", "OOF"):
+        return shown_as == "FREE"
+    return event.get("TRANSP") == "TRANSPARENT"
+
+
 def bookings(calendar, start, end):
     margin = datetime.timedelta(days=2)
     for event in recurring_ical_events.of(calendar).between(start - margin, end + margin):
-        if event.get("STATUS") == "CANCELLED" or event.get("TRANSP") == "TRANSPARENT":
+        if event.get("STATUS") == "CANCELLED" or is_free(event):
             continue
         first, last = milliseconds(event["DTSTART"].dt), milliseconds(event["DTEND"].dt)
         if last > max(first, milliseconds(start)) and first < milliseconds(end):

@@ -37,7 +37,7 @@ const EXPLANATIONS = {
   "the reference refuses a rule with a misspelt part, which we ignore": [
     "bad_rrule_missing_until_event",
   ],
-  "an event that ends before its start books nothing; the reference swaps the two": [
+  "an event that ends before its start makes the room unknown; the reference swaps the two": [
     "end_before_start_event",
     "issue_132_swapped_start_and_end",
   ],
@@ -51,6 +51,7 @@ const EXPLANATIONS = {
     "issue_117_until_before_dtstart",
     "issue_253_additional_recurrence_id",
   ],
+  "an all-day event that ends on its start date books that day": ["Germany_Holidays"],
   "a series that ends on a date includes that day": ["issue_75_range_parameter"],
 };
 
@@ -95,7 +96,7 @@ function compare(files: readonly string[]) {
 
     const differences = spans.flatMap(({ fromMs, toMs, bookings = [], error }) => {
       const query = { fromMs, toMs, zone: ZONE, hasTitles: true };
-      const found = bookingsIn(readFileSync(file, "latin1"), query);
+      const found = bookingsIn(readFileSync(file, "utf8"), query);
       const ours = new Set(found.bookings.map((one) => text([one.fromMs, one.toMs])));
       const theirs = new Set(bookings.map(text));
       equal += [...ours].filter((one) => theirs.has(one)).length;

@@ -151,10 +151,13 @@ export function RoomPanel({ office, room: existingRoom, close }: Props) {
     if (feedCheck === undefined || existingRoom === undefined) return close();
 
     // The panel of an existing room stays open, to show what was found in its new calendar.
-    const { bookings, skipped } = feedCheck.document as FeedCheckDocument;
-    setStatus(
-      `${t("found", { count: bookings })} ${skipped > 0 ? t("skipped", { count: skipped }) : ""}`,
-    );
+    const { bookings, skipped, marked_free } = feedCheck.document as FeedCheckDocument;
+    const sentences = [
+      t("found", { count: bookings }),
+      skipped > 0 && t("skipped", { count: skipped }),
+      marked_free > 0 && t("markedFree", { count: marked_free }),
+    ];
+    setStatus(sentences.filter(Boolean).join(" "));
     setCalendarAddress("");
   };
 

@@ -103,7 +103,8 @@ export const calendarsFeature: Feature<Calendars> = {
         if (!answer.ok) {
           throw new Refused(422, refusal("calendar-unreadable", { reason: answer.error }));
         }
-        return { bookings: answer.value?.count ?? 0, skipped: answer.value?.skipped ?? 0 };
+        const { count = 0, skipped = 0, markedFree = 0 } = answer.value ?? {};
+        return { bookings: count, skipped, marked_free: markedFree };
       },
     }),
   ],
@@ -180,7 +181,7 @@ export class Calendars {
   /**
    * Decides whether a room is booked now. While a feed is failing, its old bookings still count,
    * but the time between them is "unknown", because someone may have booked it since. So is the
-   * time around a booking whose time zone is unknown.
+   * time around a booking that has an unknown time zone or can't be read.
    */
   private decideCurrentState(room: string, occupancy: OccupancyView | undefined): CalendarNow {
     const nowMs = this.context.use(nodesFeature).time.nowMs();
@@ -227,7 +228,11 @@ function findProblem(row: BookingsRecord, nowMs: Millis): Diagnosis | undefined 
   // `problem` is the reason in English, and `diagnosis` has the codes for translating it.
   if (problem) return withCodes(problem, diagnosis);
   if (!unplaced?.periods.some(({ toMs }) => toMs > nowMs)) return undefined;
-  return diagnose("calendar-unknown-zone", { zone: unplaced.zone });
+
+  const { zone, day } = unplaced;
+  if (zone !== undefined) return diagnose("calendar-unknown-zone", { zone });
+  if (day !== undefined) return diagnose("calendar-invalid-event", { day });
+  return diagnose("calendar-undated-event");
 }
 
 function describePeriod({ fromMs, toMs }: Booking) {

@@ -17,7 +17,8 @@ export const bookingsSchema = v.object({
   ),
   unknown_periods: optionalField(
     list(v.object({ from: time, to: time })),
-    "The periods in which the room may be booked, because a booking's time zone is unknown.",
+    "The periods in which the room may be booked, because a booking has an unknown time zone " +
+      "or can't be read.",
   ),
   updated_at: described(
     v.nullable(time),
@@ -52,5 +53,10 @@ export const feedBody = v.pipe(
 export const feedCheckSchema = v.object({
   bookings: described(wholeNumber, "The number of bookings today and in the next seven days."),
   skipped: described(wholeNumber, "The number of events that couldn't be read."),
+  marked_free: described(
+    wholeNumber,
+    "The number of events today and in the next seven days that don't book the room, because " +
+      "they are marked as free.",
+  ),
 });
 export type FeedCheckDocument = v.InferOutput<typeof feedCheckSchema>;

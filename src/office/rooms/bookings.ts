@@ -21,10 +21,11 @@ const booking = record({
 /** Each period is longer than a day, so a row's eight days can't overlap more than this many. */
 const PERIODS_MAX = 10;
 
-/** The bookings whose time zone is unknown, and the periods in which they may take place. */
+/** The bookings that have an unknown time zone or can't be read, and when they may take place. */
 const unplacedBookings = record({
-  zone: text(1, TITLE_BYTES_MAX),
+  zone: optional(text(1, TITLE_BYTES_MAX)),
   periods: many(nested(2, booking), PERIODS_MAX),
+  day: optional(text(3, 10)),
 });
 
 const bookingsRecord = record({

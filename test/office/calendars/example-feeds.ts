@@ -21,6 +21,5 @@ export function read(events: readonly string[], hasTitles = true, head = "VERSIO
     ...events.map((event) => `BEGIN:VEVENT|${event}|END:VEVENT`),
     CUSTOM_ZONE,
   ].join("|");
-  const bytes = Buffer.from(text.replaceAll("|", "\r\n")).toString("latin1");
-  return bookingsIn(bytes, { ...QUERY, hasTitles });
+  return bookingsIn(text.replaceAll("|", "\r\n"), { ...QUERY, hasTitles });
 }

@@ -117,3 +117,59 @@ test("a booking that the room has declined is left out, whatever guests and othe
   const once = `UID:a|RECURRENCE-ID:20260327T090000Z|${AT_NINE}|${declined}`;
   assert.equal(spansOf(DAILY, once), "28T09-28T10 29T08-29T09 30T08-30T09");
 });
+
+test("Microsoft's own status decides whether an event is free, and free events are counted", () => {
+  const count = (...lines: string[]) => {
+    const { bookings, markedFree } = read([[AT_NINE, ...lines].join("|")]);
+    return [bookings.length, markedFree];
+  };
+  assert.deepEqual(count("TRANSP:OPAQUE", "X-MICROSOFT-CDO-BUSYSTATUS:FREE"), [0, 1]);
+  assert.deepEqual(count("X-MICROSOFT-MSNCALENDAR-BUSYSTATUS:FREE"), [0, 1]);
+  assert.deepEqual(count("TRANSP:TRANSPARENT", "X-MICROSOFT-CDO-BUSYSTATUS:TENTATIVE"), [1, 0]);
+  assert.deepEqual(count("TRANSP:TRANSPARENT", "RRULE:FREQ=DAILY;COUNT=2"), [0, 2]);
+  assert.deepEqual(count("TRANSP:TRANSPARENT", "STATUS:CANCELLED"), [0, 0]);
+  assert.deepEqual(count("TRANSP:TRANSPOSED", "STATUS:X", "X-MICROSOFT-CDO-BUSYSTATUS:X"), [1, 0]);
+});
+
+test("an event that can't be read makes the days that it names unknown, instead of free", () => {
+  const unknownFor = (event: string) => {
+    const { bookings, skipped, unplaced } = read([event]);
+    assert.deepEqual([bookings, skipped], [[], 1], event);
+    return unplaced?.periods.map(formatSpan).join(" ");
+  };
+  const oneDay = [
+    "DTSTART:2026-03-28T09:00:00Z|DTEND:2026-03-28T10:00:00Z",
+    "DTSTART:20260328T0900|DTEND:20260328T1000",
+    "DTSTART:20260328T090000+0100|DTEND:20260328T100000+0100",
+    "DTSTART:20260328T090000Z|DTEND:20260328T080000Z",
+    "DTSTART:20260328T090000Z|DTEND:later",
+    "DTSTART:20260328T090000Z|DURATION:one hour",
+    "DTSTART:20260328T090000Z|DTSTART:20260328T150000Z",
+  ];
+  for (const event of oneDay) assert.equal(unknownFor(event), "27T10-29T12", event);
+
+  const old = "DTSTART:20200101T090000Z|DTEND:20200101T100000Z";
+  assert.equal(unknownFor("DTSTART:soon"), "27T00-31T00");
+  assert.equal(unknownFor("DTSTART:20261345T090000Z"), "27T00-31T00");
+  assert.equal(unknownFor("DTSTART:20260320T09|DURATION:P1W"), "27T00-28T12");
+  assert.equal(unknownFor(`${old}|RRULE:FREQ=OFTEN`), "27T00-31T00");
+  assert.equal(unknownFor(`${old}|X-MICROSOFT-RRULE:FREQ=YEARLY`), "27T00-31T00");
+  assert.equal(unknownFor(`${old}|RRULE:FREQ=OFTEN;UNTIL=20210101`), undefined);
+  assert.equal(unknownFor("DTSTART:20200101T09"), undefined);
+  assert.equal(unknownFor("DTSTART:soon|STATUS:CANCELLED"), undefined);
+});
+
+test("bookings aren't lost to a missing BEGIN or END line, an equal end date or a list of periods", () => {
+  const later = `DTSTART:20260328T090000Z|${HOUR}`;
+  assert.equal(spansOf(`${AT_NINE}|BEGIN:VEVENT|${later}`), "27T09-27T10 28T09-28T10");
+  assert.equal(spansOf(`${AT_NINE}|END:VEVENT|${later}`), "27T09-27T10 28T09-28T10");
+  assert.equal(spansOf("DTSTART;VALUE=DATE:20260327|DTEND;VALUE=DATE:20260327"), "27T00-28T00");
+
+  const periods =
+    "BEGIN:VFREEBUSY|FREEBUSY:20260327T090000Z/PT1H,20260328T090000Z/20260328T100000Z|" +
+    "FREEBUSY;FBTYPE=FREE:20260329T090000Z/PT1H|END:VFREEBUSY";
+  assert.equal(
+    read([], true, periods).bookings.map(formatSpan).join(" "),
+    "27T09-27T10 28T09-28T10",
+  );
+});

@@ -2,6 +2,8 @@ import assert from "node:assert/strict";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import test from "node:test";
+import { brotliCompressSync, gzipSync } from "node:zlib";
+import { diagnose } from "#base/problems/diagnoses";
 import { readFeed } from "#office/calendars/feed/start-reader";
 
 const EVENT =
@@ -78,4 +80,40 @@ test("a redirect is followed even if it has a long body and closes its connectio
   const address = `http://127.0.0.1:${(server.address() as AddressInfo).port}/moved`;
   const answer = await readFeed({ ...QUERY, etag: undefined, address });
   assert.ok(answer.ok, JSON.stringify(answer));
+});
+
+test("a feed is decompressed and decoded as its server says, and is never garbled", async (context) => {
+  let reply = { bytes: Buffer.alloc(0) as Buffer, headers: {} };
+  const server = createServer((_, response) =>
+    response.writeHead(200, reply.headers).end(reply.bytes),
+  );
+  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  context.after(() => server.close());
+
+  const address = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
+  const titleOf = async (bytes: Buffer, headers = {}) => {
+    reply = { bytes, headers };
+    const answer = await readFeed({ ...QUERY, hasTitles: true, address });
+    return answer.ok ? answer.value?.bookings[0]?.title : answer.error;
+  };
+  const titled = (title: string) => FEED.slice(1).replace("RRULE:FREQ=HOURLY", `SUMMARY:${title}`);
+  const feed = titled("Büro");
+  const gzip = { "content-encoding": "gzip" };
+  const latin1 = Buffer.from(feed, "latin1");
+
+  assert.equal(await titleOf(gzipSync(feed), gzip), "Büro");
+  assert.equal(await titleOf(brotliCompressSync(feed), { "content-encoding": "br" }), "Büro");
+  assert.equal(
+    await titleOf(latin1, { "content-type": "text/calendar; charset=ISO-8859-1" }),
+    "Büro",
+  );
+  assert.equal(await titleOf(Buffer.from(`\ufeff${feed}`, "utf16le")), "Büro");
+  assert.equal(await titleOf(Buffer.from(titled("B\xc3\r\n \xbcro"), "latin1")), "Büro");
+
+  assert.deepEqual(await titleOf(latin1), diagnose("calendar-encoding", { encoding: "UTF-8" }));
+  assert.deepEqual(await titleOf(latin1, gzip), diagnose("calendar-bad-response"));
+  assert.deepEqual(
+    await titleOf(gzipSync(feed.padEnd(11e6)), gzip),
+    diagnose("calendar-too-large", { megabytes: 10 }),
+  );
 });

@@ -1,12 +1,13 @@
 import assert from "node:assert/strict";
 import test from "node:test";
+import { diagnose } from "#base/problems/diagnoses";
 import { ok } from "#base/result";
 import { freeUntil } from "#dashboard/rooms/presence";
 import type { AlertDocument } from "#office/alerts/schemas";
 import { calendarsFeature } from "#office/calendars/feature";
 import { bookingsIn } from "#office/calendars/feed/occurrences";
 import type { RoomDocument } from "#office/rooms/schemas";
-import { withCalendar } from "./calendar-office.ts";
+import { ADDRESS, withCalendar } from "./calendar-office.ts";
 
 /** The meeting is on Monday at noon, which is hour 60 of the test's office. */
 const FEED = [
@@ -50,4 +51,23 @@ test("a booking in an unknown time zone makes its room unknown around that time"
 
   assert.equal(await stateAt(74), "free");
   assert.deepEqual([await findAlert(), (await shown())?.problem], [undefined, undefined]);
+});
+
+test("an invalid event makes its room unknown on its day, and the preview counts free events", async (context) => {
+  const { any, goTo, shown } = await withCalendar(context, 1, []);
+  const feed = [
+    "BEGIN:VEVENT\nDTSTART:20260112T1200\nEND:VEVENT",
+    "BEGIN:VEVENT\nDTSTART;VALUE=DATE:20260115\nTRANSP:TRANSPARENT\nEND:VEVENT",
+  ].join("\n");
+  any().use(calendarsFeature).fetcher.readFeed = async (request) =>
+    ok({ ...bookingsIn(feed, request), untilMs: request.toMs, count: 0 });
+
+  await goTo(60.5);
+  const { text } = diagnose("calendar-invalid-event", { day: "2026-01-12" });
+  assert.deepEqual([(await shown())?.now, (await shown())?.problem], ["unknown", text]);
+  const preview = await any().call("POST /v1/calendars/preview", { address: ADDRESS });
+  assert.deepEqual(preview, { bookings: 0, skipped: 1, marked_free: 1 });
+
+  await goTo(24 * 5 + 12);
+  assert.deepEqual([(await shown())?.now, (await shown())?.problem], ["not-booked", undefined]);
 });

@@ -445,7 +445,7 @@ export function bookingText(view: AskView, phrasing: Phrasing, room: string): st
   return phrasing.text(now === "nobody-came" ? "nobodyCame" : "bookedUntil", { when });
 }
 
-/** Whether a booking in an unknown time zone may take place in the rest of today. */
+/** Whether a booking whose time is unknown may take place in the rest of today. */
 function mayMissBookingToday(view: AskView, room: string): boolean {
   const [first] = view.bookings?.get(room)?.unknown_periods ?? [];
   return first !== undefined && Date.parse(first.from) < endOfDay(view.zone, view.wallMs);

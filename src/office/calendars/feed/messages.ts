@@ -12,10 +12,15 @@ export interface Booking {
   readonly title?: string | undefined;
 }
 
-/** The bookings whose time zone is unknown, so that their times are only known roughly. */
+/**
+ * The bookings whose times are only known roughly, because they have an unknown time zone or can't
+ * be read. `zone` and `day` describe the first of them.
+ */
 export interface UnplacedBookings {
-  /** The name that the feed gives to one of those time zones. */
-  readonly zone: string;
+  /** The name of the unknown time zone. It is undefined for an event that can't be read. */
+  readonly zone: string | undefined;
+  /** The date on which the unreadable event starts, such as "2027-01-04", if it names one. */
+  readonly day: string | undefined;
   /** The periods in which such a booking may take place. They are sorted, and don't overlap. */
   readonly periods: readonly Pick<Booking, "fromMs" | "toMs">[];
 }
@@ -45,6 +50,8 @@ export interface FeedContent {
   readonly count: number;
   /** The number of events that couldn't be read. */
   readonly skipped: number;
+  /** The number of events in the span that don't book the room, because they are marked as free. */
+  readonly markedFree?: number;
   readonly etag?: string | undefined;
 }
 

@@ -11,10 +11,13 @@ import { cutToBytes } from "#base/bytes/bytes";
 import { groupBy } from "#base/group-by";
 import { getOrCreate } from "#base/maps";
 import { visibleText } from "#base/text/visible-text";
-import { DAY_MS, HOUR_MS, type Millis, SECOND_MS, WALL_MS_MAX } from "#base/time/time";
+import { DAY_MS, type Millis, SECOND_MS, WALL_MS_MAX } from "#base/time/time";
 import { isZone, localDate } from "#base/time/week";
 import { TITLE_BYTES_MAX } from "../../rooms/views.ts";
+import { statusOf } from "./event-status.ts";
+import { checkedLines, componentsIn, eventsIn, LINE_FOLD } from "./event-texts.ts";
 import type { Booking, BookingsQuery, UnplacedBookings } from "./messages.ts";
+import { OFFSET_MS_MAX, OFFSET_RANGE_MS, possibleSpanOf } from "./unreadable-event.ts";
 
 /** Enough steps to expand a rule that has repeated daily for 80 years, or hourly for three. */
 const STEPS_MAX = 60_000;
@@ -23,22 +26,10 @@ const INTERVAL_MAX = 100_000;
 /** The number of rules per event is limited because ical.js can be slow to start a rule. */
 const RULES_MAX = 4;
 /** How much of the start of a feed is searched for the calendar's name. */
-const HEAD_BYTES = 4_096;
-/** Only these properties are parsed, so that mistakes in other properties do no harm. */
-const USED_PROPERTIES =
-  "DTSTART DTEND DURATION RRULE RDATE EXDATE RECURRENCE-ID UID SEQUENCE STATUS TRANSP";
-const USED_LINES = new RegExp(
-  `^(?:${USED_PROPERTIES.replaceAll(" ", "|")}|CLASS|SUMMARY)[:;].*`,
-  "gim",
-);
-/** A long line is "folded": it continues on the next line, after a space or a tab. */
-const LINE_FOLD = /\r?\n[ \t]/g;
+const HEAD_CHARACTERS = 4_096;
 const ELLIPSIS_BYTES = 3;
 /** The territory code that selects the default IANA zone for a Windows zone. */
 const WORLD_TERRITORY = "001";
-/** The world's time zones range from UTC+14 to UTC-12. */
-const OFFSET_MS_MAX = 14 * HOUR_MS;
-const OFFSET_RANGE_MS = 26 * HOUR_MS;
 
 /** Converts a local time to Unix time. An unknown zone returns the earliest possible time. */
 interface Zone {
@@ -47,9 +38,11 @@ interface Zone {
   readonly unknownId?: string;
 }
 
-/** If `unknownZone` is set, the booking takes place at some time within this span. */
 interface Occurrence extends Booking {
-  readonly unknownZone?: string;
+  /** If this is set, the booking takes place at some unknown time within this span. */
+  readonly doubt?: Partial<Pick<UnplacedBookings, "zone" | "day">>;
+  /** Whether the event is marked as free, so that it doesn't book the room. */
+  readonly isFree?: true;
 }
 
 /** A time as a local clock shows it. */
@@ -80,54 +73,76 @@ for (const name of ["next", "check_contracting_rules"] as const) {
 }
 
 /**
- * Returns the bookings in the query's span, sorted and without duplicates, and the number of events
- * that couldn't be read. That number includes the events behind `unplaced`. `bytes` is the feed in
- * Latin-1, with one character per byte.
+ * Returns the bookings in the query's span, sorted and without duplicates. It also counts the events
+ * that couldn't be read, which include those behind `unplaced`, and the occurrences in the span that
+ * are marked as free.
  */
-export function bookingsIn(bytes: string, query: BookingsQuery) {
-  const zoneOf = createZoneFinder(bytes, query.zone);
+export function bookingsIn(feed: string, query: BookingsQuery) {
+  const zoneOf = createZoneFinder(feed, query.zone);
   // The name is in a line such as "X-WR-CALNAME:Meeting room".
   const calendarName = /^X-WR-CALNAME[^:\n]*:(.*)/im.exec(
-    bytes.slice(0, HEAD_BYTES).replace(LINE_FOLD, ""),
+    feed.slice(0, HEAD_CHARACTERS).replace(LINE_FOLD, ""),
   )?.[1];
 
   let skipped = 0;
-  const tryOrSkip = <T>(step: () => T | T[]): T | T[] => {
+  const unreadable: Occurrence[] = [];
+  /** Runs a step. If it fails, the room is unknown wherever the events in `texts` may take place. */
+  const attempt = <T>(texts: readonly string[], step: () => readonly T[]): readonly T[] => {
     stepCount = 0;
     try {
       return step();
     } catch {
       skipped += 1;
+      const busy = texts.filter((text) => statusOf(text, calendarName) === "busy");
+      unreadable.push(...busy.flatMap((text) => placeUnreadable(text, query)));
       return [];
     }
   };
 
-  const events = Array.from(componentsIn(bytes, "VEVENT"), (text) =>
-    tryOrSkip(() => parseEvent(text, zoneOf, calendarName)),
+  const events = Array.from(eventsIn(feed), (text) =>
+    attempt([text], () => [parseEvent(text, zoneOf, calendarName)]),
   ).flat();
   // An event without a UID forms a group of its own.
   const series = [...groupBy(events, (event) => event.uid ?? event).values()];
   const expanded = series.map((versions) =>
-    [tryOrSkip(() => expandSeries(versions, query))].flat(),
+    attempt(
+      versions.filter(({ status }) => status === "busy").map(({ times }) => times),
+      () => expandSeries(versions, query),
+    ),
   );
-  skipped += expanded.filter((ofSeries) => ofSeries.some(isUnplaced)).length;
+  const busy = expanded.map((ofSeries) => ofSeries.filter(({ isFree }) => !isFree));
+  skipped += busy.filter((ofSeries) => ofSeries.some(isUnplaced)).length;
+  const markedFree = expanded.flatMap((ofSeries) => [
+    ...new Set(ofSeries.filter(({ isFree }) => isFree).map(({ fromMs }) => fromMs)),
+  ]).length;
 
-  const occurrences = expanded.flat().sort((a, b) => a.fromMs - b.fromMs || a.toMs - b.toMs);
+  const occurrences = [...busy.flat(), ...unreadable].sort(
+    (a, b) => a.fromMs - b.fromMs || a.toMs - b.toMs,
+  );
   const unique = new Map<string, Booking>(
     occurrences
       .filter((booking) => !isUnplaced(booking))
       .map((booking) => [`${booking.fromMs} ${booking.toMs}`, booking]),
   );
   const unplaced = mergeUnplaced(occurrences.filter(isUnplaced));
-  return { bookings: [...unique.values()], unplaced, skipped };
+  return { bookings: [...unique.values()], unplaced, skipped, markedFree };
 }
 
-const isUnplaced = ({ unknownZone }: Occurrence) => unknownZone !== undefined;
+const isUnplaced = ({ doubt }: Occurrence) => doubt !== undefined;
+
+/** Returns the part of the query's span in which an unreadable event may take place. */
+function placeUnreadable(text: string, query: BookingsQuery): readonly Occurrence[] {
+  const { fromMs, toMs, day } = possibleSpanOf(text);
+  if (toMs <= query.fromMs || fromMs >= query.toMs) return [];
+  return [
+    { fromMs: Math.max(fromMs, query.fromMs), toMs: Math.min(toMs, query.toMs), doubt: { day } },
+  ];
+}
 
 /** Merges the overlapping spans of these sorted occurrences. Returns undefined if there are none. */
 function mergeUnplaced(occurrences: readonly Occurrence[]): UnplacedBookings | undefined {
-  const zone = occurrences[0]?.unknownZone;
-  if (zone === undefined) return undefined;
+  const doubt = occurrences[0]?.doubt;
+  if (doubt === undefined) return undefined;
 
   const periods: { fromMs: Millis; toMs: Millis }[] = [];
   for (const { fromMs, toMs } of occurrences) {
@@ -135,24 +150,15 @@ function mergeUnplaced(occurrences: readonly Occurrence[]): UnplacedBookings | u
     if (last !== undefined && fromMs <= last.toMs) last.toMs = Math.max(last.toMs, toMs);
     else periods.push({ fromMs, toMs });
   }
-  return { zone: shortenTitle(zone), periods };
-}
-
-/** Yields the text of each component with this name, unfolded and decoded as UTF-8. */
-function* componentsIn(bytes: string, name: string): Generator<string> {
-  for (const [text] of bytes.matchAll(new RegExp(`^BEGIN:${name}[^]*?^END:${name}`, "gim"))) {
-    const unfolded = Buffer.from(text.replace(LINE_FOLD, ""), "latin1").toString();
-    // These characters end a line in a regular expression, but not in iCalendar.
-    yield unfolded.replace(/[\u2028\u2029]/g, " ");
-  }
+  return { zone: doubt.zone, day: doubt.day, periods };
 }
 
 /**
  * Returns a function that resolves a time zone's ID. It tries the IANA names, then the feed's own
  * definitions, and then the Windows names. An empty ID means the office's zone.
  */
-function createZoneFinder(bytes: string, officeZone: string): ZoneFinder {
-  const definitions = [...componentsIn(bytes, "VTIMEZONE")];
+function createZoneFinder(feed: string, officeZone: string): ZoneFinder {
+  const definitions = [...componentsIn(feed, "VTIMEZONE")];
   const known = new Map([["", namedZone(officeZone)]]).set("UTC", namedZone("UTC"));
   const find: ZoneFinder = (tzid) => {
     // Some programs add a prefix, as in "/example.org/Europe/Lisbon", so try each ending of the ID.
@@ -204,12 +210,8 @@ const durationBetween = (first: LocalTime, last: LocalTime) =>
 
 /** Parses the text of one VEVENT. Throws if the event is invalid. */
 function parseEvent(text: string, zoneOf: ZoneFinder, calendarName: string | undefined) {
-  const withoutAlarms = text.replace(/^BEGIN:VALARM[\s\S]*?^END:VALARM/gim, "");
-  const lines = (withoutAlarms.match(USED_LINES) ?? [])
-    .join("\n")
-    // Many programs write a date as "DTSTART:20270104", so add the missing ";VALUE=DATE".
-    .replace(/^(?:DTSTART|DTEND|EXDATE|RECUR)[^:\n]*(?=:\d{8}(?:,|$))/gim, "$&;VALUE=DATE");
-  const event = ICAL.Component.fromString(`BEGIN:VEVENT\n${lines}\nEND:VEVENT`);
+  const lines = checkedLines(text);
+  const event = ICAL.Component.fromString(["BEGIN:VEVENT", ...lines, "END:VEVENT"].join("\n"));
 
   const readText = (name: string) => event.getFirstPropertyValue(name)?.toString();
   const readTimes = (name: string) =>
@@ -224,68 +226,46 @@ function parseEvent(text: string, zoneOf: ZoneFinder, calendarName: string | und
       }),
     );
 
-  const [start] = readTimes("dtstart");
+  const [start, ...otherStarts] = readTimes("dtstart");
   const [end] = readTimes("dtend");
   // An event that changes one occurrence of a series names that occurrence's original start.
   const [replaces] = readTimes("recurrence-id");
   const rules = event
     .getAllProperties("rrule")
     .map((property) => property.getFirstValue() as ICAL.Recur);
-  if (start === undefined || rules.length > RULES_MAX) throw new Error("invalid event");
+  // Two starts mean that two events have run together. Microsoft only uses its own rule for
+  // calendars other than the Gregorian one.
+  const hasForeignRule = rules.length === 0 && /^X-MICROSOFT-RRULE[:;]/im.test(text);
+  if (start === undefined || otherStarts.some((other) => other.localMs !== start.localMs))
+    throw new Error("invalid start");
+  if (hasForeignRule || rules.length > RULES_MAX) throw new Error("unsupported rule");
 
   const duration = event.getFirstPropertyValue("duration") as ICAL.Duration | null;
   const durationMs = (duration?.toSeconds() ?? 0) * SECOND_MS || (start.isDate ? DAY_MS : 0);
+  const lengthMs = end ? durationBetween(start, end) : durationMs;
+  const unknownZone = start.zone.unknownId ?? end?.zone.unknownId;
+  if (lengthMs < 0 && unknownZone === undefined) throw new Error("the event ends before it starts");
+
   return {
+    // The lines that say when the event takes place, in case its series can't be expanded.
+    times: lines.filter((line) => !/^(?:UID|SUMMARY)/i.test(line)).join("\n"),
     uid: readText("uid"),
     // The event's revision number.
     sequence: Number(readText("sequence") ?? 0),
     start,
-    lengthMs: end ? durationBetween(start, end) : durationMs,
-    unknownZone: start.zone.unknownId ?? end?.zone.unknownId,
+    // Some programs give a one-day event the same start and end date.
+    lengthMs: lengthMs === 0 && start.isDate ? DAY_MS : lengthMs,
+    unknownZone,
     rules,
     added: readTimes("rdate"),
     removed: readTimes("exdate"),
     replaces,
     // Whether the change also applies to all later occurrences.
     changesLater: event.getFirstProperty("recurrence-id")?.getParameter("range") !== undefined,
-    isBusy:
-      !/^cancelled$/i.test(readText("status") ?? "") &&
-      // A "transparent" event doesn't block the room.
-      !/^transp/i.test(readText("transp") ?? "") &&
-      !hasRoomDeclined(withoutAlarms, calendarName),
+    status: statusOf(text, calendarName),
     isPublic: /^public$/i.test(readText("class") ?? "public"),
     title: readText("summary"),
   };
-}
-
-/**
- * Whether the room has declined an event. A declined event stays in the room's feed.
- *
- * The room is the attendee that the calendar is named after. If there is no such attendee, all
- * rooms that were invited must have declined.
- */
-function hasRoomDeclined(text: string, calendarName: string | undefined): boolean {
-  const name = Buffer.from(calendarName ?? "", "latin1")
-    .toString()
-    .trim()
-    .toLowerCase();
-  // A line looks like "ATTENDEE;CUTYPE=ROOM;PARTSTAT=DECLINED;CN=Lab:mailto:lab@example.org".
-  const attendees = (text.match(/^ATTENDEE[:;].*/gim) ?? []).map((line) => {
-    // Remove quoted values that contain separators, because they could look like parameters.
-    const plain = line
-      .replace(/"[^"]*[;:][^"]*"/g, "")
-      .replaceAll('"', "")
-      .toLowerCase();
-    return {
-      isOwner: plain.endsWith(`mailto:${name}`) || /;cn=([^;:]+)/.exec(plain)?.[1] === name,
-      isRoom: /;cutype=(?:room|resource)[;:]/.test(plain),
-      hasDeclined: /;partstat=declined[;:]/.test(plain),
-    };
-  });
-
-  const owners = attendees.filter(({ isOwner }) => isOwner);
-  const rooms = owners.length > 0 ? owners : attendees.filter(({ isRoom }) => isRoom);
-  return rooms.length > 0 && rooms.every(({ hasDeclined }) => hasDeclined);
 }
 
 /**
@@ -346,8 +326,10 @@ function expandSeries(versions: readonly CalendarEvent[], query: BookingsQuery):
     const endMs = start.zone(start.localMs + (start.lengthMs ?? event.lengthMs));
     const toMs = Math.min(WALL_MS_MAX, Math.max(endMs, utcOf(start)) + laterMs);
     const overlapsQuery = toMs > Math.max(fromMs, query.fromMs) && fromMs < query.toMs;
-    if (!event.isBusy || !overlapsQuery) return [];
-    if (unknownZone !== undefined) return { fromMs, toMs, unknownZone };
+    if (event.status === "void" || !overlapsQuery) return [];
+    if (event.status === "free") return { fromMs, toMs, isFree: true };
+    if (unknownZone !== undefined)
+      return { fromMs, toMs, doubt: { zone: shortenTitle(unknownZone) } };
     return { fromMs, toMs, title: hasTitle && event.title ? shortenTitle(event.title) : undefined };
   });
 }

@@ -2,12 +2,14 @@
 // standard input, and writes a `ReaderAnswer` to standard output. `start-reader.ts` starts it.
 
 import { json } from "node:stream/consumers";
-import { Agent, buildConnector, request as get } from "undici";
+import { MIMEType } from "node:util";
+import { Agent, buildConnector, request as get, interceptors } from "undici";
 import { loginHeader, reasonOf } from "#base/http-request";
 import { createDispatcher } from "#base/network/dispatcher";
 import { allowDistantServers } from "#base/network/distant-servers";
 import { ProxyFailure } from "#base/network/proxy";
-import { err, ok } from "#base/result";
+import { err, ok, tryOrUndefined } from "#base/result";
+import { decodeText } from "#base/text/decode-text";
 import { SECOND_MS } from "#base/time/time";
 import { BOOKINGS_MAX } from "../../rooms/views.ts";
 import type { FeedRequest, ReaderAnswer } from "./messages.ts";
@@ -17,6 +19,10 @@ import { bookingsIn } from "./occurrences.ts";
 const MEGABYTES_MAX = 10;
 const DOWNLOAD_MS_MAX = 30 * SECOND_MS;
 const REDIRECTS_MAX = 5;
+/** The second status is "Non-Authoritative Information", with which a proxy can pass on a feed. */
+const WITH_FEED: readonly number[] = [200, 203];
+/** iCalendar can fold a line in the middle of a UTF-8 character, before a continuation byte. */
+const FOLD_IN_CHARACTER = /\r?\n[ \t](?=[\x80-\xbf])/g;
 /** Microsoft 365 responds with HTTP 500 unless the user agent names a browser that it knows. */
 const USER_AGENT = "Mozilla/5.0 (Linux) Chrome/139.0.0.0 watercooler";
 
@@ -33,7 +39,9 @@ async function read(url: URL, redirects = 0): Promise<ReaderAnswer> {
     ...loginHeader(url),
     ...(etag && { "If-None-Match": etag }),
   };
-  const dispatcher = url.protocol === "https:" ? httpsDispatcher : httpDispatcher;
+  const agent = url.protocol === "https:" ? httpsDispatcher : httpDispatcher;
+  // Some servers compress their answer although we don't ask for that.
+  const dispatcher = agent.compose(interceptors.decompress());
   const {
     statusCode: status,
     headers: responseHeaders,
@@ -41,7 +49,7 @@ async function read(url: URL, redirects = 0): Promise<ReaderAnswer> {
   } = await get(url, { headers, signal, dispatcher });
   // Discard unused bodies. If a connection ends while a long body is unread, undici throws an error
   // outside of any promise.
-  if (status !== 200) void body.dump();
+  if (!WITH_FEED.includes(status)) void body.dump();
 
   const [location] = [responseHeaders.location].flat();
   if (status === 304 && etag) return ok(null);
@@ -52,9 +60,9 @@ async function read(url: URL, redirects = 0): Promise<ReaderAnswer> {
     return err({ code: "calendar-unencrypted" });
   }
   if (status >= 500 || status === 429) return err({ code: "calendar-server-error", status });
-  if (status !== 200) return err({ code: "calendar-refused", status });
+  if (!WITH_FEED.includes(status)) return err({ code: "calendar-refused", status });
 
-  // Decode UTF-8 later, because iCalendar can fold a line in the middle of a character.
+  // The string holds one byte in each character. The limit applies to the decompressed size.
   let bytes = "";
   for await (const chunk of body) {
     bytes += chunk.toString("latin1");
@@ -63,19 +71,24 @@ async function read(url: URL, redirects = 0): Promise<ReaderAnswer> {
     }
   }
 
-  // Ignore a UTF-8 byte order mark at the start of the file.
-  if (!/^BEGIN:VCALENDAR/im.test(bytes.replace(/^\xef\xbb\xbf/, ""))) {
-    return err({ code: "calendar-not-ical" });
-  }
-  if (!/^END:VCALENDAR/im.test(bytes)) return err({ code: "calendar-incomplete" });
+  const [contentType = ""] = [responseHeaders["content-type"]].flat();
+  const charset = tryOrUndefined(() => new MIMEType(contentType))?.params.get("charset");
+  const encoding = charset || "UTF-8";
+  const feed = decodeText(Buffer.from(bytes.replace(FOLD_IN_CHARACTER, ""), "latin1"), encoding);
 
-  const { bookings, unplaced, skipped } = bookingsIn(bytes, request);
+  // Check these first, because a picture or half a download isn't a matter of the character set.
+  if (!/^(?:\xef\xbb\xbf)?BEGIN:VCALENDAR/im.test(feed ?? bytes))
+    return err({ code: "calendar-not-ical" });
+  if (!/^END:VCALENDAR/im.test(feed ?? bytes)) return err({ code: "calendar-incomplete" });
+  if (feed === undefined) return err({ code: "calendar-encoding", encoding });
+
+  const { bookings, unplaced, skipped, markedFree } = bookingsIn(feed, request);
   const count = bookings.length;
   // Cut off the bookings that don't fit. The list is then only complete until the first of those.
   const [firstOmitted] = bookings.splice(BOOKINGS_MAX);
   const untilMs = firstOmitted?.fromMs ?? request.toMs;
   const [newEtag] = [responseHeaders.etag].flat();
-  return ok({ bookings, unplaced, untilMs, count, skipped, etag: newEtag });
+  return ok({ bookings, unplaced, untilMs, count, skipped, markedFree, etag: newEtag });
 }
 
 /** Returns a connector that opens every connection to the same IP address as its first one. */
@@ -107,7 +120,9 @@ const answer: ReaderAnswer = !URL.canParse(address)
       if (signal.aborted) return err({ code: "calendar-timeout" });
 
       const isFromProxy = error instanceof ProxyFailure;
-      if (!isFromProxy && error.code === undefined) return err({ code: "calendar-bad-response" });
+      // The codes of zlib and its relatives mean that a compressed answer is damaged.
+      const isInvalid = error.code === undefined || /^(?:Z_|ZSTD_|ERR__)/.test(error.code);
+      if (!isFromProxy && isInvalid) return err({ code: "calendar-bad-response" });
 
       const reason = isFromProxy ? error.diagnosis : reasonOf({ code: error.code });
       return err({ code: "calendar-unreachable", reason });
