@@ -245,7 +245,7 @@ export type SubnetDocument = v.InferOutput<typeof subnetSchema>;
 const sentSighting = v.union(
   [
     v.string(),
-    v.object({ mac: v.string(), ip: v.nullish(v.string()), name: v.nullish(v.string()) }),
+    v.looseObject({ mac: v.string(), ip: v.nullish(v.string()), name: v.nullish(v.string()) }),
   ],
   'Send a line of text, or an object such as {"mac": "3c:22:fb:01:02:03"}.',
 );
@@ -258,7 +258,8 @@ export const sightingsBody = v.pipe(
       "The hosts that are currently connected. The list can be empty. A string is a line of a " +
         "table such as that of `ip neigh`, or has the form `MAC [IP] [NAME]`. If the content " +
         "type isn't `application/json`, the body is read as such lines. An empty text is " +
-        "refused, so send the line `no hosts` instead.",
+        "refused, so send the line `no hosts` instead. If a line or an object has a state, such " +
+        "as `status` or `active`, its host only counts if that state clearly means connected.",
     ),
   }),
   v.examples([{ sightings: [{ mac: "3c:2a:f4:01:02:03", ip: "192.168.20.31", name: "Printer" }] }]),
@@ -275,12 +276,15 @@ export const receivedSchema = v.object({
   accepted: described(wholeNumber, "The number of entries that count as connected hosts."),
   skipped: described(
     wholeNumber,
-    "The number of entries that are marked as stale, failed, expired or permanent.",
+    "The number of entries that are marked as offline, stale, expired or permanent.",
   ),
-  rejected: described(wholeNumber, "The number of malformed lines."),
+  rejected: described(
+    wholeNumber,
+    "The number of lines that are malformed or have an unclear state.",
+  ),
   errors: described(
     list(rejectedLine),
-    `The first ${REJECTED_LINES_MAX} malformed lines or items, numbered from 1.`,
+    `The first ${REJECTED_LINES_MAX} rejected lines or items, numbered from 1.`,
   ),
 });
 export type ReceivedDocument = v.InferOutput<typeof receivedSchema>;

@@ -91,7 +91,7 @@ async function report(cli: Cli, options: ReportOptions): Promise<number> {
 
   const sentences = [
     `Reported ${countOf(total.accepted, "host")} as "${total.reporter}".`,
-    total.skipped > 0 && `Skipped ${countOf(total.skipped, "stale or permanent record")}.`,
+    total.skipped > 0 && `Skipped ${countOf(total.skipped, "offline, stale or permanent record")}.`,
     total.rejected > 0 && `The Pi rejected ${countOf(total.rejected, "line")}.`,
   ];
   cli.report(total, `${sentences.filter(Boolean).join(" ")}\n`);

@@ -10,43 +10,25 @@
 //   Nmap scan report for 192.168.1.20
 //   MAC Address: 3C:22:FB:01:02:03 (Apple)
 
+import { groupBy } from "#base/group-by";
 import { findIp, splitWords } from "./addresses.ts";
+import {
+  hasWordForAbsence,
+  hasWordForPresence,
+  hasWordForState,
+  readLabelledState,
+  type State,
+} from "./states.ts";
 
 export interface Line {
   /** The position in the report, counted from 1. */
   readonly number: number;
   readonly text: string;
+  /** The line with its indentation and any comment, which shows how a table is aligned. */
+  readonly printed: string;
   readonly macs: readonly string[];
 }
 
-/** The unconfirmed states of a neighbour (RFC 4861, 7.3.2), and other words for an absent host. */
-const ABSENT_WORDS = new Set(
-  (
-    "stale delay probe incomplete incmp failed unreachable invalid expired released abandoned " +
-    "conflict declined offered waiting offline inactive disconnected"
-  ).split(" "),
-);
-/** An entry that was made by hand stays in its table, whether or not the host is connected. */
-const MANUAL_ENTRY_WORDS = new Set(["permanent", "static", "noarp"]);
-const PRESENT_WORDS = new Set(["reachable", "online", "connected", "bound", "active"]);
-/**
- * The states that mean absence after a label such as "status". The last three words are too common
- * to count without a label.
- */
-const ABSENT_STATES = new Set([...ABSENT_WORDS, ...MANUAL_ENTRY_WORDS, "free", "backup", "down"]);
-
-/** Captures "free" in `binding state free`, and "bound" in `status=bound`. */
-const LABELLED_STATE = /\b(?:state|status)\b\W+(\w+)/i;
-/** Matches `active=no`, `connected: 0` and `"online": false`. */
-const LABELLED_ABSENCE =
-  /\b(?:active|online|connected|complete)"? *[:=][ "]*(?:false|no|0)(?![\w:.])/i;
-/** A label and its value, as in `invalid=no`, in which neither word is a state by itself. */
-const LABELLED_VALUE = /(?<![\w-])[\w-]+(?:=|": ?)(?:"[^"]*"|[^\s,]*)/g;
-/**
- * Matches columns such as `0x1 0x0` in /proc/net/arp. They hold the type Ethernet, and the flags of
- * an incomplete or a permanent entry. See arp(7).
- */
-const UNCONFIRMED_FLAGS = /\b0x1\s+0x[046]\b/;
 /** Matches a label before a MAC address, as in `MAC Address: 3C:22:…` or `Station 3c:22:…`. */
 const MAC_LABEL = /(?:mac|addr|address|ethernet|station)\b\W+[\da-f]{1,6}[:.-][\da-f]/i;
 /** One item of a table's legend, such as "X - disabled". */
@@ -77,7 +59,7 @@ export function hasAbsentFlags(row: string, legend: Legend): boolean {
   // An entry that was made by hand always has the flag "complete", so the flag proves nothing. Such
   // a row needs a word like "reachable" to count as present.
   const isManualEntry = possibleFlags.has("dynamic") && !rowFlags.includes("dynamic");
-  return isManualEntry && !hasWordOf(row, PRESENT_WORDS);
+  return isManualEntry && !hasWordForPresence(row);
 }
 
 /** Returns `["dynamic", "complete"]` for a row with the flags "DC". */
@@ -90,17 +72,13 @@ function spellOutFlags(row: string, legend: Legend): string[] {
 /** Whether a row has flags, and no word that gives its state. */
 export function needsLegend({ text, macs }: Line): boolean {
   if (macs.length === 0 || !ROW_FLAGS.test(text)) return false;
-  return !hasWordOf(text, PRESENT_WORDS) && !hasWordOf(text, ABSENT_STATES);
-}
-
-function hasWordOf(row: string, wanted: ReadonlySet<string>): boolean {
-  return splitWords(row).some((word) => wanted.has(word));
+  return !hasWordForState(text);
 }
 
 /** The details of one host, collected from a block of lines. */
 export interface Block {
   readonly ip: string | undefined;
-  readonly isAbsent: boolean;
+  readonly state: State | undefined;
 }
 
 /** Returns the blocks of a report, by the lines that have their MAC addresses. */
@@ -111,10 +89,12 @@ export function findBlocks(lines: readonly Line[]): ReadonlyMap<Line, Block> {
   for (const block of paragraphs.flatMap(splitParagraph)) {
     const withMac = block.filter(({ macs }) => macs.length > 0);
     const isOneHost = new Set(withMac.flatMap(({ macs }) => macs)).size === 1;
-    if (!isOneHost || !withMac.some(({ text }) => MAC_LABEL.test(text))) continue;
+    // In JSON, the address can also be the key of an object.
+    const isLabelled = withMac.some(({ text }) => MAC_LABEL.test(text) || text.endsWith("{"));
+    if (!isOneHost || !isLabelled) continue;
 
     const text = block.map((line) => line.text).join("\n");
-    const found = { ip: findIp(text), isAbsent: hasAbsentLabel(text) };
+    const found = { ip: findIp(text), state: readLabelledState(text) };
     for (const line of withMac) blocks.set(line, found);
   }
   return blocks;
@@ -129,8 +109,16 @@ function splitParagraph(lines: readonly Line[]): readonly (readonly Line[])[] {
   if (first === undefined) return [];
 
   const readLabel = ({ text }: Line) => splitWords(text)[0]?.replace(/\d+/g, "0");
-  const label = readLabel(first);
-  return splitBefore(lines, (line) => line.number > first.number && readLabel(line) === label);
+  const linesByLabel = groupBy(lines, readLabel);
+  const countLike = (line: Line) => linesByLabel.get(readLabel(line))?.length ?? 0;
+
+  // A block can begin before its addresses, for example with its state. Its first line is then the
+  // first one that repeats as often as the address does.
+  const count = countLike(first);
+  const start = lines.find((line) => count > 1 && readLabel(line) && countLike(line) === count);
+  const { number } = start ?? first;
+  const label = readLabel(start ?? first);
+  return splitBefore(lines, (line) => line.number > number && readLabel(line) === label);
 }
 
 function splitBefore(lines: readonly Line[], isStart: (line: Line) => boolean): Line[][] {
@@ -140,21 +128,4 @@ function splitBefore(lines: readonly Line[], isStart: (line: Line) => boolean): 
     parts.at(-1)?.push(line);
   }
   return parts;
-}
-
-/** Whether a word without a label, such as "STALE", says that a host may not be connected now. */
-export function hasWordForAbsence(text: string): boolean {
-  const unlabelled = text.replace(LABELLED_VALUE, " ");
-  if (hasWordOf(unlabelled, ABSENT_WORDS) || UNCONFIRMED_FLAGS.test(text)) return true;
-
-  return hasWordOf(unlabelled, MANUAL_ENTRY_WORDS) && !hasWordOf(unlabelled, PRESENT_WORDS);
-}
-
-/**
- * Whether a labelled value says that the host may not be connected now. Only the first state
- * counts, because a DHCP lease also lists the state that it will have next.
- */
-export function hasAbsentLabel(entry: string): boolean {
-  const [, state = ""] = LABELLED_STATE.exec(entry) ?? [];
-  return ABSENT_STATES.has(state.toLowerCase()) || LABELLED_ABSENCE.test(entry);
 }

@@ -6,7 +6,7 @@
 // - A "block" describes one host in several lines, as nmap does.
 // - A "legend" explains the single-letter flags of rows, as in `Flags: X - disabled, D - dynamic`.
 // - A host is "absent" if it is listed, but a flag or a word such as `STALE` says that it may not
-//   be connected now.
+//   be connected now. A host whose state is "unclear" doesn't count either. See `states.ts`.
 
 import { cutToBytes } from "#base/bytes/bytes";
 import { canonicalMac, parseMac } from "#base/mac";
@@ -15,17 +15,23 @@ import { parseHostIp } from "#firmware-bridge/network/arp-table";
 import type { RejectedLine, SentSighting } from "../schemas.ts";
 import { LABEL_BYTES_MAX } from "../tables.ts";
 import { findIp, findMacs } from "./addresses.ts";
+import { HEADING, readStateColumn } from "./columns.ts";
 import {
   type Block,
   findBlocks,
   hasAbsentFlags,
-  hasAbsentLabel,
-  hasWordForAbsence,
   type Legend,
   type Line,
   needsLegend,
   readLegend,
 } from "./entries.ts";
+import {
+  combineStates,
+  hasWordForAbsence,
+  NEGATION,
+  readLabelledState,
+  type State,
+} from "./states.ts";
 
 /** A valid line of a report. */
 export interface ListedHost {
@@ -52,8 +58,6 @@ const NO_IP = ["", "-", "*", "0.0.0.0"];
 const NO_HOST_MAC = /^(?:ff:ff|01:00|01:80:c2|33:33|00:00:00:00:00:00)/;
 /** Columns are separated by several spaces, a tab, a comma, a semicolon or " |". */
 const COLUMN_GAP = /\s{2,}|[\t,;]|\s\|/;
-/** Matches the heading of a table, such as "IP address  HW address". */
-const HEADING = /(?:^|[^a-z])(?:mac|addr|address)(?![a-z])/i;
 /** Matches the banner of a scanning program, such as "Interface: eth0, MAC: …". */
 const OWN_INTERFACE = /^(?:interface: |using interface |listening on )/i;
 /** Matches error messages. A command that failed halfway will have left out some hosts. */
@@ -77,14 +81,19 @@ const NO_LEGEND =
 const SEVERAL_MACS =
   "The line contains several MAC addresses. Print one line for each host, with only that " +
   "host's address. You can select a column with awk, or spread JSON over several lines with jq.";
+const UNCLEAR_STATE =
+  "Watercooler doesn't understand this host's state, so the host doesn't count as connected. " +
+  "Select the connected hosts yourself, for example with grep or jq, and print only their " +
+  "addresses.";
 
 interface Entry extends ListedHost {
-  readonly isAbsent?: boolean;
+  /** Undefined if the list gives no state, which means that it only has connected hosts. */
+  readonly state?: State | undefined;
 }
 
 interface ParsedReport {
   readonly listed: readonly ListedHost[];
-  /** The number of entries that are marked as stale, failed, expired or permanent. */
+  /** The number of entries that are marked as offline, stale, expired or permanent. */
   readonly skipped: number;
   readonly rejected: readonly RejectedLine[];
 }
@@ -110,15 +119,28 @@ export function parseSightings(sent: readonly SentSighting[]): Result<ParsedRepo
   if (lines.some(isCut)) return err(LONG_LINE);
   if (readLegend(lines).size === 0 && lines.some(needsLegend)) return err(NO_LEGEND);
 
-  const results = parseLines(lines);
+  const parsedLines = parseLines(lines);
+  const parsedItems = sent.map((item, index) =>
+    typeof item === "string" ? parsedLines[index] : parseObject(item),
+  );
+
   const entries = new Map<string, Entry>();
   const rejected: RejectedLine[] = [];
-  for (const [index, item] of sent.entries()) {
-    const parsed =
-      typeof item === "string" ? results[index] : validateHost(item.mac, item.ip, item.name);
+  for (const [index, parsed] of rejectUnclear(parsedItems, lines).entries()) {
     // A file of DHCP leases is a journal, in which a later entry replaces an earlier one.
+    const item = parsedItems[index];
+    if (item?.ok) entries.delete(identifyEntry(item.value));
+
     if (parsed?.ok) entries.set(identifyEntry(parsed.value), parsed.value);
     else if (parsed !== undefined) rejected.push({ line: index + 1, detail: parsed.error });
+  }
+
+  // If no host is clearly connected, the unclear state may be this router's word for "connected".
+  // Refusing the report shows people as unknown, rather than as away.
+  const present = [...entries.values()].filter(({ state }) => state !== "absent");
+  const unclear = rejected.find(({ detail }) => detail === UNCLEAR_STATE);
+  if (unclear !== undefined && present.length === 0) {
+    return err(`The report was ignored because of line ${unclear.line}. ${UNCLEAR_STATE}`);
   }
 
   // A report without any host is only accepted if it is explicitly empty and has no invalid line.
@@ -127,9 +149,40 @@ export function parseSightings(sent: readonly SentSighting[]): Result<ParsedRepo
     return err(explainRefusal(lines, rejected));
   }
 
-  const present = [...entries.values()].filter(({ isAbsent }) => !isAbsent);
   const listed = present.map(({ mac, ip, name }) => ({ mac, ip, name }));
   return ok({ listed, skipped: entries.size - listed.length, rejected });
+}
+
+type Parsed = Result<Entry> | undefined;
+
+/** Turns each entry with an unclear state into an error. */
+function rejectUnclear(items: readonly Parsed[], lines: readonly Line[]): readonly Parsed[] {
+  const states = items.map((item) => (item?.ok ? item.value.state : undefined));
+
+  // An entry without a state is unclear if others are labelled as connected, because some programs
+  // leave out a value that is false. It is also unclear if the list marks some host as absent, and
+  // we can't tell which.
+  const hasLostState =
+    states.every((state) => state === undefined) &&
+    lines.some(({ text, macs }) => macs.length === 0 && readLabelledState(text) === "absent");
+  const needsState = hasLostState || states.includes("present");
+
+  return items.map((item, index) => {
+    const isUnclear = states[index] === "unclear" || (needsState && states[index] === undefined);
+    return item?.ok && isUnclear ? err(UNCLEAR_STATE) : item;
+  });
+}
+
+/** Reads an item of a JSON report, which may have been copied from a router with all its fields. */
+function parseObject({ mac, ip, name, ...others }: Exclude<SentSighting, string>): Result<Entry> {
+  const fields = Object.entries(others).filter(([, value]) => !(value instanceof Object));
+  const state = readLabelledState(JSON.stringify(Object.fromEntries(fields)));
+  return addState(validateHost(mac, ip, name), state);
+}
+
+function addState(parsed: Result<Entry>, state: State | undefined): Result<Entry> {
+  if (!parsed.ok) return parsed;
+  return ok({ ...parsed.value, state: combineStates([parsed.value.state, state]) });
 }
 
 /**
@@ -142,7 +195,9 @@ function clearBanner(lines: readonly Line[]): readonly Line[] {
   const namesInterface = ({ text }: Line) => OWN_INTERFACE.test(text);
   if (!first || !namesInterface(first) || others.some(namesInterface)) return lines;
 
-  return lines.map((line) => (line === first ? { ...line, text: "", macs: [] } : line));
+  return lines.map((line) =>
+    line === first ? { ...line, text: "", printed: "", macs: [] } : line,
+  );
 }
 
 function identifyEntry({ mac, ip, name }: Entry): string {
@@ -157,14 +212,15 @@ function explainRefusal(lines: readonly Line[], rejected: readonly RejectedLine[
 }
 
 function prepareLine(sent: string, number: number): Line {
-  const whole = sent.slice(0, LINE_LENGTH_MAX).trim();
+  const printed = sent.slice(0, LINE_LENGTH_MAX).trimEnd();
+  const whole = printed.trim();
   const leadingMac = findLeadingMac(whole);
 
   // In a table, "#" can be a flag or a part of a name, so it doesn't start a comment there.
   const text = whole.replace(leadingMac ? /\s#.*/s : /^#.*/s, "").trim();
   const macs = new Set(findMacs(text));
   if (leadingMac !== undefined) macs.add(leadingMac);
-  return { number, text, macs: [...macs] };
+  return { number, text, printed, macs: [...macs] };
 }
 
 function findLeadingMac(text: string): string | undefined {
@@ -172,7 +228,7 @@ function findLeadingMac(text: string): string | undefined {
 }
 
 /** Returns one result for each line, which is undefined if the line isn't about a host. */
-function parseLines(lines: readonly Line[]): readonly (Result<Entry> | undefined)[] {
+function parseLines(lines: readonly Line[]): readonly Parsed[] {
   const hasHeading = lines.some(({ text, macs }) => macs.length === 0 && HEADING.test(text));
   const rows = new Set(
     lines.filter((line) => line.macs.length > 0 && (hasHeading || !isPlain(line))),
@@ -180,13 +236,22 @@ function parseLines(lines: readonly Line[]): readonly (Result<Entry> | undefined
   const blocks = findBlocks(rows.size > 0 ? lines : []);
   const legend = readLegend(lines);
 
-  return lines.map((line) => {
+  const parseLine = (line: Line) => {
     if (rows.has(line)) return parseRow(line, blocks.get(line), legend);
     if (line.text === "" || line.text === NO_HOSTS) return undefined;
 
     // Tables have headings and totals, but in a plain list such a line is a mistake.
     if (rows.size > 0 && line.macs.length === 0) return undefined;
     return parsePlainLine(line.text);
+  };
+
+  const cells = readStateColumn(lines, legend);
+  return lines.map((line) => {
+    const parsed = parseLine(line);
+    // A row that is marked as connected is like one without a state, and says nothing about the
+    // rows of other tables in the same report.
+    const cell = cells.get(line);
+    return parsed && cell !== "present" ? addState(parsed, cell) : parsed;
   });
 }
 
@@ -204,7 +269,8 @@ function isPlain({ text, macs }: Line): boolean {
 
   // Words such as `status=bound` or `dev eth0 …` belong to a table, not to a name.
   const hasLabels = /=|^dev \S+ /.test(words.join(" "));
-  return columns.length <= 1 && !hasLabels && !hasWordForAbsence(words.at(-1) ?? "");
+  const isAbsent = hasWordForAbsence(words.at(-1) ?? "") || NEGATION.test(text);
+  return columns.length <= 1 && !hasLabels && !isAbsent && readLabelledState(text) === undefined;
 }
 
 function parseRow(
@@ -222,8 +288,9 @@ function parseRow(
 
   // The flags are on the line that has the IP address, so the rest of a wrapped row has none.
   const isFlagged = ip !== undefined && hasAbsentFlags(text, legend);
-  const isAbsent = block?.isAbsent || isFlagged || hasWordForAbsence(text) || hasAbsentLabel(text);
-  return ok({ mac, ip: ip ?? block?.ip, name: undefined, isAbsent });
+  const isAbsent = isFlagged || hasWordForAbsence(text);
+  const state = isAbsent ? "absent" : combineStates([block?.state, readLabelledState(text)]);
+  return ok({ mac, ip: ip ?? block?.ip, name: undefined, state });
 }
 
 function parsePlainLine(text: string): Result<ListedHost> {

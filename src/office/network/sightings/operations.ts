@@ -70,7 +70,7 @@ export const sightingOperations: readonly Operation<Network>[] = [
       409:
         "The setting `neighbours.record` is `none`, or the office already has " +
         `${REPORTERS_MAX} other reporters.`,
-      422: "The report was ignored, because it has no readable host or contains an error message.",
+      422: "The report was ignored, because it has no readable host, only unclear states, or an error message.",
     },
     run: async ({ query, body, caller, context }, network) => {
       const name = query.reporter?.trim() ?? defaultName(caller);

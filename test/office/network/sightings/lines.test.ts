@@ -81,6 +81,110 @@ test("the output of common network tools is parsed without preprocessing", () =>
   }
 });
 
+/** Prints a row as the command `fritzhosts` of fritzconnection does. */
+const fritzRow = (number: string, ip: string, name: string, mac: string, status: string) =>
+  `${number.padStart(3)}: ${ip.padEnd(16)} ${name.padEnd(28)} ${mac.padEnd(17)}   ${status}`;
+
+test("a FRITZ!Box's dash means that a host isn't connected", () => {
+  const heading = [
+    "List of registered hosts:",
+    "",
+    fritzRow("n", "ip", "name", "mac", "status"),
+    "",
+  ];
+  const absent = fritzRow("2", "10.0.0.9", "Active Directory", ABSENT_MAC, "-");
+
+  for (const name of ["phone", "a-name-that-is-too-long-for-its-column", ""]) {
+    assert.deepEqual(read([...heading, fritzRow("1", IP, name, MAC, "active"), absent]), {
+      listed: [{ mac: MAC, ip: IP, name: undefined }],
+      skipped: 1,
+      rejected: [],
+    });
+  }
+  assert.deepEqual(read([...heading, absent]).listed, []);
+});
+
+type Host = readonly [mac: string, state: string];
+type Layout = (hosts: readonly Host[]) => readonly SentSighting[];
+
+const table =
+  (heading: readonly string[], row: (mac: string, state: string) => string): Layout =>
+  (hosts) => [...heading, ...hosts.flatMap((host) => row(...host).split("\n"))];
+const prettyJson = (value: unknown) => JSON.stringify(value, null, 2).split("\n");
+
+/** The ways in which a list can say which field is the state. */
+const LABELLED_LAYOUTS: readonly Layout[] = [
+  table(["MAC                Status         Type"], (mac, is) => `${mac}  ${is.padEnd(15)}dynamic`),
+  table(["MAC Address IP Address State"], (mac, is) => `${mac} ${IP} ${is}`),
+  table(["name,mac,active,wired"], (mac, is) => `"Phone, old",${mac},${is},yes`),
+  table(["Online\tMAC"], (mac, is) => `${is}\t${mac}`),
+  table(["| MAC | Status | Up |"], (mac, is) => `| ${mac} | ${is} | yes |`),
+  table([], (mac, is) => `mac-address=${mac} status=${is}`),
+  table([], (mac, is) => `Status: ${is}\nMAC: ${mac}`),
+  table([], (mac, is) => `<Host><MACAddress>${mac}</MACAddress><Active>${is}</Active></Host>`),
+  table([], (mac, status) => JSON.stringify({ mac, status })),
+  (hosts) => prettyJson(hosts.map(([mac, isOnline]) => ({ mac, isOnline }))),
+  (hosts) => prettyJson(Object.fromEntries(hosts.map(([mac, state]) => [mac, { state }]))),
+  (hosts) => hosts.map(([mac, status]) => ({ mac, status })),
+  (hosts) => hosts.map(([mac, active]) => ({ mac, active })),
+];
+const UNLABELLED_LAYOUTS: readonly Layout[] = [
+  table([], (mac, is) => fritzRow("1", IP, "phone", mac, is)),
+  table([], (mac, is) => `${mac} ${IP} ${is}`),
+  table([], (mac, is) => `${IP};${is};${mac}`),
+];
+const OTHER_STATES = ["-", "", "?", "0", "7", "no", "away", "idle", "getrennt", "not connected"];
+
+test("a host only counts if its state is understood as connected, in every layout", () => {
+  for (const layout of [...LABELLED_LAYOUTS, ...UNLABELLED_LAYOUTS]) {
+    for (const state of OTHER_STATES) {
+      const hosts: Host[] = [
+        [ABSENT_MAC, state],
+        [MAC, "online"],
+      ];
+      for (const sent of [layout(hosts), layout(hosts.toReversed())]) {
+        const macs = read(sent).listed.map(({ mac }) => mac);
+        assert.deepEqual(macs, [MAC], JSON.stringify(sent));
+      }
+    }
+  }
+});
+
+test("a list without a state that we understand is refused, so that nobody is in or away", () => {
+  const lists = [
+    ...LABELLED_LAYOUTS.map((layout) => layout([[MAC, "verbunden"]])),
+    ["MAC,Status", `${MAC},WLAN`, `${ABSENT_MAC},offline`],
+    [`${MAC},${IP},false`],
+    prettyJson([{ mac: MAC, radio: { band: 5 }, active: false }]),
+    [
+      `IP-MIB::ipNetToMediaPhysAddress.2.${IP} = STRING: ${MAC}`,
+      `IP-MIB::ipNetToMediaType.2.${IP} = INTEGER: invalid(2)`,
+    ],
+  ];
+  for (const sent of lists) assert.equal(parseSightings(sent).ok, false, JSON.stringify(sent));
+});
+
+test("names, titles and comments aren't mistaken for states", () => {
+  const names = ["online", "printer", "laptop", "phone", "tablet"];
+  const named = names.map((name, index) => `3c:22:fb:00:00:0${index} 10.0.0.1${index} ${name}`);
+  assert.equal(read(named).listed.length, names.length);
+
+  const lists = [
+    ["# The MAC address of each host, without its status", `${MAC} ${IP}`],
+    ["Active MAC addresses", `${IP}  ${MAC}`],
+    ["MAC address        Connected time", `${MAC}  5 min`],
+    [`${IP}\t${MAC}\tSolid State Logic`],
+    [`Station ${MAC} (on wlan0)`, "\tinactive time:\t10 ms", "\tconnected time:\t9 seconds"],
+    ["status: s - static, c - complete", "hw address         status  ttl", `${MAC}  c       9`],
+    [
+      "Columns: ADDRESS, MAC-ADDRESS, HOST-NAME, STATUS, LAST-SEEN",
+      "#   ADDRESS   MAC-ADDRESS        HOST-NAME  STATUS  LAST-SEEN",
+      `0   ${IP}  ${MAC}             bound   5s`,
+    ],
+  ];
+  for (const lines of lists) assert.equal(read(lines).listed.length, 1, lines.join("\n"));
+});
+
 test("a host doesn't get an IP address that may belong to another host", () => {
   const lists = [["Switch 10.0.0.1", `1  ${MAC}  dynamic`], [`10.0.0.1  ${MAC}  ${IP}`]];
   for (const lines of lists) {
@@ -174,6 +278,9 @@ test("the API accepts sightings as JSON, or as text the way curl and wget send i
 
   const json = JSON.stringify({ sightings: [{ mac: "?" }, { mac: MAC, ip: null }] });
   assert.deepEqual(await post(json, "application/json"), ["Router", 1, [1]]);
+
+  const copied = JSON.stringify({ sightings: [{ mac: MAC, active: false }] });
+  assert.deepEqual(await post(copied, "application/json"), ["Router", 0, []]);
 });
 
 test("a report with a flood of empty lines is refused", () => {

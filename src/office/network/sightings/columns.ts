@@ -1,0 +1,120 @@
+// Finds the column of a table that holds the hosts' states, and reads each row's cell in it.
+
+import { findIp } from "./addresses.ts";
+import type { Legend, Line } from "./entries.ts";
+import {
+  hasWordForPresence,
+  isNegative,
+  isWordForPresence,
+  readState,
+  STATE_HEADING,
+  type State,
+} from "./states.ts";
+
+/** Matches the heading of a table, such as "IP address  HW address". */
+export const HEADING = /(?:^|[^a-z])(?:mac|addr|address|macaddr(?:ess)?|hwaddr)(?![a-z])/i;
+/** Matches a line such as `"mac": null`, which has a heading's words but belongs to an entry. */
+const LABELLED_LINE = /=|":|^\s*</;
+const DELIMITERS = ["\t", "|", ";", ","];
+/** A column with more different values than this holds names, even if one of them is "online". */
+const STATES_MAX = 3;
+
+/** Returns the state of each line that has a MAC address and is in a table with states. */
+export function readStateColumn(lines: readonly Line[], legend: Legend): ReadonlyMap<Line, State> {
+  const states = new Map<Line, State>();
+  const others: Line[] = [];
+  let heading: Line | undefined;
+  let label: RegExpExecArray | null = null;
+
+  for (const line of lines) {
+    if (isHeading(line)) {
+      heading = line;
+      label = STATE_HEADING.exec(line.printed);
+    }
+    if (line.macs.length === 0) continue;
+
+    // A heading that begins with "#" may just be a comment above a plain list.
+    const state = label ? readCell(label, line.printed, legend) : undefined;
+    if (state && (heading?.text !== "" || state !== "unclear")) states.set(line, state);
+    else others.push(line);
+
+    // Without a heading, we can't tell which question a final "no" answers.
+    if (!heading && isNegative(splitFields(line.text).at(-1) ?? "")) states.set(line, "unclear");
+  }
+
+  for (const line of findUnmarked(others)) states.set(line, "unclear");
+  return states;
+}
+
+function isHeading({ printed, macs }: Line): boolean {
+  if (macs.length > 0 || !HEADING.test(printed) || LABELLED_LINE.test(printed)) return false;
+  // A title such as "Status of the MAC table:" ends with a colon.
+  return !printed.endsWith(":") && findIp(printed) === undefined;
+}
+
+/** Reads a row's state. `label` is the column's name, as it was found in the heading. */
+function readCell(label: RegExpExecArray, row: string, legend: Legend): State {
+  const states = findCells(label, row).map((cell) => readState(label[0], legend.get(cell) ?? cell));
+  return states.find((state) => state !== "unclear") ?? "unclear";
+}
+
+/**
+ * Returns the texts that may be a row's cell, with the most likely first. In a table that is aligned
+ * with spaces, an empty cell changes the number of cells, and a long name shifts their positions.
+ */
+function findCells({ 0: name, index, input: heading }: RegExpExecArray, row: string): string[] {
+  const end = index + name.length;
+  const cellBy = (separator: RegExp) => {
+    const split = (text: string) => text.split(separator).map(unquote);
+    const cells = split(row);
+    const column = split(heading.slice(0, end)).length - 1;
+    return cells.length === split(heading).length && cells.length > 1 ? [cells[column] ?? ""] : [];
+  };
+
+  const delimiter = DELIMITERS.find((one) => heading.includes(one) && row.includes(one));
+  // A delimiter between quotes belongs to the cell.
+  const delimited = delimiter
+    ? cellBy(new RegExp(`[${delimiter}](?=(?:[^"]*"[^"]*")*[^"]*$)`))
+    : [];
+  if (delimited.length > 0) return delimited;
+
+  const words = [...row.matchAll(/[^\s|]+/g)];
+  const below = words.find((word) => word.index < end && word.index + word[0].length > index);
+  const last = end === heading.length ? words.at(-1) : undefined;
+  const [counted] = [...cellBy(/(?<=\S)\s{2,}/), ...cellBy(/(?<=\S)\s+/)];
+  return [counted, below?.[0], last?.[0]].filter((cell) => cell !== undefined);
+}
+
+/**
+ * Finds a column of states that has no heading. If one row has a field such as "active", this
+ * returns the rows of the same shape that have something else in that place, or nothing.
+ */
+function findUnmarked(rows: readonly Line[]): readonly Line[] {
+  const marked = rows
+    .map(({ text }) => splitFields(text))
+    .find((row) => row.some(isWordForPresence));
+  if (marked === undefined) return [];
+
+  const column = marked.findIndex(isWordForPresence);
+  const unmarked = rows
+    .filter(({ text }) => !hasWordForPresence(text))
+    .map((line) => ({ line, fields: splitFields(line.text) }))
+    .filter(({ fields }) => [0, 1].includes(marked.length - fields.length));
+  const values = unmarked.map(({ fields }) =>
+    fields.length < marked.length ? "" : fields[column],
+  );
+  return new Set(values).size > STATES_MAX ? [] : unmarked.map(({ line }) => line);
+}
+
+/** Splits a row into its cells, or into words if only single spaces separate them. */
+function splitFields(row: string): readonly string[] {
+  const cells = row
+    .split(/\s{2,}|[\t,;|]/)
+    .map(unquote)
+    .filter(Boolean);
+  return cells.length > 1 ? cells : row.split(" ");
+}
+
+function unquote(cell: string): string {
+  return cell.replaceAll('"', "").trim();
+}
