@@ -16,6 +16,8 @@ export interface MattermostPost {
 export class FakeMattermost {
   readonly posts: MattermostPost[] = [];
   token = "good";
+  /** The ID of the channel office/town-square. */
+  channelId = "town";
   /** Replace the replies to the next posts. */
   readonly answers: ((response: ServerResponse) => void)[] = [];
   private readonly sockets = new Set<WebSocket>();
@@ -101,7 +103,11 @@ export class FakeMattermost {
     }
     if (path === "/api/v4/users/me") return reply(response, BOT);
     if (path === "/api/v4/teams/name/office/channels/name/town-square") {
-      return reply(response, { id: "town" });
+      return reply(response, { id: this.channelId });
+    }
+    if (path?.includes("%20")) return reply(response, { status_code: 400 }, 400);
+    if (path?.startsWith("/api/v4/teams/name/other-team/")) {
+      return reply(response, { id: "api.context.permissions.app_error", status_code: 403 }, 403);
     }
     if (method !== "POST" || path !== "/api/v4/posts") {
       return reply(response, { id: "none", message: "nothing here", status_code: 404 }, 404);

@@ -9,9 +9,11 @@ import { englishOf } from "#base/problems/diagnosis";
 import { DAY_MS, SECOND_MS } from "#base/time/time";
 import { email } from "#config/integrations/email";
 import { Composer } from "#integrations/email/composer";
+import { create } from "#integrations/email/email";
 import { classifySmtpError } from "#integrations/email/failures";
 import { integrationsFeature } from "#integrations/feature";
 import type { TestResultDocument } from "#integrations/schemas";
+import { ManualClock } from "../support/manual-time.ts";
 import { MemoryOffice, type MemoryPi, OFFICE_FEATURES } from "../support/memory-office.ts";
 import { opensslCertificate } from "../support/openssl-certificate.ts";
 import { settle } from "../support/settle.ts";
@@ -147,6 +149,23 @@ test("the test button explains each mistake in the settings", { skip }, async (c
     assert.match((await sendTest()).answer, answer, JSON.stringify(change));
   }
   assert.deepEqual(untrusted.logins, []);
+});
+
+test("an alert waits for a slow greeting, and a test explains why it doesn't", {
+  skip,
+}, async (context) => {
+  const server = await smtpServer(context, trusted);
+  const settings = v.parse(email, { ...ACCOUNT, port: server.ports.slow });
+  const records = { idOf: (...words: readonly string[]) => words.join(".") };
+  const { send } = create(settings, { clock: new ManualClock(), records });
+  const message = { id: "1", node: "did:key:a", nodeName: "pi", atWallMs: 0, text: "Leak" };
+
+  const [alert, trial] = await Promise.all([
+    send({ ...message, type: "alert" }),
+    send({ ...message, type: "test" }),
+  ]);
+  assert.equal(alert.outcome, "delivered");
+  assert.match(trial.outcome === "later" ? englishOf(trial.reason) : "", /may just be slow/);
 });
 
 test("a saved password can't be reused with another server or without encryption", {

@@ -24,6 +24,10 @@ export class InfluxSink {
   aheadMs = 0;
   /** Requests with more lines are refused. */
   linesMax = Number.POSITIVE_INFINITY;
+  /** A field that already has another type, which makes each line with that field invalid. */
+  conflictingField = "";
+  /** InfluxDB 3 stores nothing of a batch with an invalid line, and 2 stores the valid lines. */
+  version: 2 | 3 = 3;
   private readonly server = createServer((request, response) => {
     let body = "";
     request.on("data", (chunk) => {
@@ -54,7 +58,13 @@ export class InfluxSink {
     if (lines.length > this.linesMax) return { status: 413, text: "" };
     const answer = this.answers.shift();
     if (answer !== undefined) return { status: answer.status, text: answer.body ?? "" };
-    this.points.push(...lines.map(pointIn));
+
+    const valid = lines.map(pointIn).filter(({ fields }) => !(this.conflictingField in fields));
+    const isValid = valid.length === lines.length;
+    if (!isValid && this.version === 3) return { status: 400, text: "invalid column type" };
+
+    this.points.push(...valid);
+    if (!isValid) return { status: 422, text: "partial write: field type conflict" };
     return { status: 204, text: "" };
   }
 }

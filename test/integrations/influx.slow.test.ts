@@ -130,6 +130,27 @@ test("readings are kept during an outage, but dropped if the database refuses th
   assert.deepEqual(sent, [1, 2, 3, 4, 5, 7]);
 });
 
+for (const version of [2, 3] as const) {
+  test(`InfluxDB ${version} gets the valid lines of a batch that it refuses`, async (context) => {
+    const site = await PusherFixture.start(context);
+    Object.assign(site.sink, { version, conflictingField: "co2" });
+    const rooms = Array.from({ length: 100 }, (_, index) => `room-${index}`);
+    site.addReading({ kind: "co2", value: 600 });
+    for (const room of rooms) site.addReading({ kind: "temperature", room, value: 21 });
+
+    await until("the batch is done", () => {
+      site.pusher.update();
+      return site.hasFault && site.detail.includes("(0 waiting)");
+    });
+    assert.deepEqual(
+      site.sink.points.map(({ tags }) => tags.room),
+      rooms,
+    );
+    const writes = site.sink.requests.filter(({ path }) => path !== "/ping");
+    assert.equal(writes.length, version === 2 ? 1 : 15);
+  });
+}
+
 test("oversized batches are split, and a full queue drops its oldest readings", async (context) => {
   const site = await PusherFixture.start(context);
   site.addReading({ kind: "temperature", value: 0 });

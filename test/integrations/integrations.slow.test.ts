@@ -120,6 +120,10 @@ async function checkAnswers(office: IntegrationsOffice): Promise<void> {
   assert.match(inMattermost()?.message ?? "", expectedAnswer);
   assert.equal(inMattermost()?.channel_id, "town");
 
+  const reply = { type: "app_mention", user: "U2", channel: "C1", text: "<@U1> kitchen temp" };
+  slack.send({ ...reply, subtype: "thread_broadcast", ts: "2.2", thread_ts: "2.1" });
+  await until("a reply that also went to the channel is answered", () => Boolean(inSlack("2.1")));
+
   slack.direct("who's in?");
   mattermost.write("set the kitchen to 21", "direct");
   const where = slack.mention("where is &lt;@ana&gt; <!channel>");

@@ -53,12 +53,21 @@ class Handler:
         return "250 OK"
 
 
+class SlowSMTP(SMTP):
+    """Delays its greeting, which RFC 5321 (4.5.3.2.1) allows for up to five minutes."""
+
+    async def push(self, status):
+        if status.startswith("220 mail.example"):
+            await asyncio.sleep(9)
+        await super().push(status)
+
+
 async def main():
     handler = Handler()
 
-    async def listen(socket_tls=None, **options):
+    async def listen(socket_tls=None, protocol=SMTP, **options):
         def create():
-            return SMTP(handler, hostname="mail.example", authenticator=authenticate, **options)
+            return protocol(handler, hostname="mail.example", authenticator=authenticate, **options)
 
         loop = asyncio.get_running_loop()
         server = await loop.create_server(create, "127.0.0.1", 0, ssl=socket_tls)
@@ -67,7 +76,8 @@ async def main():
     starttls = await listen(tls_context=tls, require_starttls=True, auth_required=True)
     implicit = await listen(tls, auth_require_tls=False)
     plain = await listen(auth_require_tls=False)
-    report(ports={"starttls": starttls, "tls": implicit, "plain": plain})
+    slow = await listen(protocol=SlowSMTP, tls_context=tls)
+    report(ports={"starttls": starttls, "tls": implicit, "plain": plain, "slow": slow})
     await asyncio.Event().wait()
 
 

@@ -31,7 +31,7 @@ export async function smtpServer(
   context.after(() => child.kill());
 
   const server = {
-    ports: { starttls: 0, tls: 0, plain: 0 },
+    ports: { starttls: 0, tls: 0, plain: 0, slow: 0 },
     logins: [] as boolean[],
     mails: [] as Mail[],
   };

@@ -28,6 +28,8 @@ export interface SmtpError extends Error {
   readonly code?: string | undefined;
   /** The error code from Node.js or OpenSSL, such as ECONNREFUSED. */
   readonly originalCode?: string | undefined;
+  /** The step that took too long, such as GREETING_TIMEOUT. */
+  readonly timeoutType?: string | undefined;
   readonly command?: string | undefined;
   readonly response?: string | undefined;
   readonly responseCode?: number | undefined;
@@ -37,6 +39,11 @@ export interface SmtpError extends Error {
 
 export function isLoginRefused({ code }: SmtpError): boolean {
   return code === "EAUTH";
+}
+
+/** Whether the server accepted the connection, but its greeting left no time to start a session. */
+export function isSlowToGreet({ timeoutType }: SmtpError): boolean {
+  return timeoutType === "GREETING_TIMEOUT" || timeoutType === "UPGRADE_TIMEOUT";
 }
 
 /**

@@ -34,6 +34,8 @@ const LOGIN_PAUSE_MS = MINUTE_MS;
 const TOO_LARGE = 413;
 /** InfluxDB's status for invalid lines, and for fields that already have another type. */
 const INVALID_LINES: readonly number[] = [400, 422];
+/** InfluxDB 1 and 2 say this if they have stored the valid lines of a batch that they refuse. */
+const PARTIAL_WRITE = /partial write:/;
 const REPLY_LENGTH_MAX = 120;
 /** The time allowed for sending the last readings, because the node must stop within 2 s. */
 const STOP_MS_MAX = SECOND_MS;
@@ -54,6 +56,10 @@ export class Pusher implements Integration {
   private waiting: string[] = [];
   /** The lines of the current request, or of the next attempt. */
   private batch: string[] = [];
+  /** The parts of a refused batch that are still to be sent, in order. */
+  private halves: string[][] = [];
+  /** Why some lines of the current batch were refused. It outlasts the batch's other parts. */
+  private refusal: string | undefined;
   private batchMax = BATCH_LINES_MAX;
   /** How far the server's clock is ahead of ours, or undefined before the server's first reply. */
   private clockOffsetMs: Millis | undefined;
@@ -62,6 +68,7 @@ export class Pusher implements Integration {
   private secrets: readonly string[] = [];
   private nextRequestMs: Millis = 0;
   private isSending = false;
+  private isStopped = false;
 
   constructor(
     private readonly settings: InfluxSettings,
@@ -83,6 +90,7 @@ export class Pusher implements Integration {
 
   /** Tries to send the waiting readings. */
   async stop(): Promise<void> {
+    this.isStopped = true;
     if (this.isSending || this.unsentCount === 0 || this.clockOffsetMs === undefined) return;
     await atMost(this.context.timers, STOP_MS_MAX, this.send());
   }
@@ -127,7 +135,7 @@ export class Pusher implements Integration {
   }
 
   private get unsentCount(): number {
-    return this.batch.length + this.waiting.length;
+    return this.batch.length + this.halves.flat().length + this.waiting.length;
   }
 
   private collect(clockOffsetMs: Millis): void {
@@ -154,7 +162,7 @@ export class Pusher implements Integration {
   /** Sends one request: the next batch or, before the first one, a ping for the server's clock. */
   private async send(): Promise<void> {
     this.isSending = true;
-    if (this.batch.length === 0) this.batch = this.waiting.splice(0, this.batchMax);
+    if (this.batch.length === 0) this.takeBatch();
 
     try {
       if (this.clockOffsetMs === undefined) {
@@ -170,6 +178,23 @@ export class Pusher implements Integration {
       this.fail({ outcome: "later", reason: reasonOf(error) });
     }
     this.isSending = false;
+
+    // Finding an invalid line takes many requests, so they don't wait for the next update.
+    const isSearching = this.halves.length > 0 && this.nowMs() >= this.nextRequestMs;
+    if (isSearching && !this.isStopped) void this.send();
+  }
+
+  private takeBatch(): void {
+    if (this.halves.length === 0) this.refusal = undefined;
+    this.batch = this.halves.shift() ?? this.waiting.splice(0, this.batchMax);
+  }
+
+  /** Replaces the batch with its two halves. */
+  private halveBatch(): void {
+    const middle = Math.ceil(this.batch.length / 2);
+    this.halves.unshift(this.batch.slice(0, middle), this.batch.slice(middle));
+    this.batch = [];
+    this.nextRequestMs = this.nowMs();
   }
 
   private async post(body: string): Promise<HttpReply> {
@@ -196,13 +221,9 @@ export class Pusher implements Integration {
     const { length } = this.batch;
     const delivery = deliveryOf(reply);
 
-    // If the request was too large, put its lines back and retry with half as many.
     if (reply.status === TOO_LARGE && length > 1) {
       this.batchMax = Math.ceil(length / 2);
-      this.waiting.unshift(...this.batch);
-      this.batch = [];
-      this.nextRequestMs = this.nowMs();
-      return;
+      return this.halveBatch();
     }
 
     const reason = `HTTP ${reply.status}${this.quoteReply(reply)}`;
@@ -211,17 +232,24 @@ export class Pusher implements Integration {
       return this.fail({ ...delivery, reason });
     }
 
-    // Don't resend a batch with invalid lines. The database has already stored its valid lines.
-    if (isInvalid) this.context.counters.warn(`${this.host} refused some readings`, reason);
+    // InfluxDB 3 stores nothing of a batch with an invalid line, so halve the batch until that line
+    // is alone. Sending a point twice is harmless, because it replaces itself.
+    if (isInvalid && length > 1 && !PARTIAL_WRITE.test(reply.body)) return this.halveBatch();
+
+    if (isInvalid) {
+      this.refusal = reason;
+      this.context.counters.warn(`${this.host} refused some readings`, reason);
+    }
     this.count(isInvalid ? "refused" : "delivered", length);
     this.attempts.succeed();
     // The request itself worked. `note` reports the invalid lines without making another node take
     // over.
-    if (isInvalid) this.attempts.note({ outcome: "later", reason });
+    if (this.refusal !== undefined) this.attempts.note({ outcome: "later", reason: this.refusal });
 
     this.batch = [];
-    // After a full batch, the rest follows at once.
-    this.nextRequestMs = this.nowMs() + (length === this.batchMax ? 0 : intervalMs);
+    // After a full batch or a part of one, the rest follows at once.
+    const hasMore = this.halves.length > 0 || this.waiting.length >= this.batchMax;
+    this.nextRequestMs = this.nowMs() + (hasMore || length === this.batchMax ? 0 : intervalMs);
   }
 
   private fail(delivery: Failure): void {

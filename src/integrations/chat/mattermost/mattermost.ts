@@ -28,6 +28,11 @@ const OPEN_MS_MAX = 10 * SECOND_MS;
 const EVENT_BYTES_MAX = 256 * 1024;
 /** The channel type of direct messages. */
 const DIRECT_CHANNEL = "D";
+/**
+ * Mattermost's statuses for a channel that the bot can't use: 400 for a display name such as "Town
+ * Square", 403 if the bot isn't a member, and 404 for an unknown or a private channel.
+ */
+const NO_CHANNEL_STATUSES: readonly number[] = [400, 403, 404];
 
 const userDocument = v.object({ id: v.string(), username: v.string() });
 const channelDocument = v.object({ id: v.string() });
@@ -84,7 +89,10 @@ class Mattermost extends ChatBot {
       if (typeof id !== "string") return id;
 
       const body = { channel_id: id, message: escapeMarkdown(text), root_id: thread ?? "" };
-      return deliveryOf(await this.call("POST", "/api/v4/posts", body));
+      const reply = await this.call("POST", "/api/v4/posts", body);
+      // The channel may have been archived, and its name given to a new one.
+      if (NO_CHANNEL_STATUSES.includes(reply.status)) this.channelIds.delete(channel);
+      return reply.status === 403 ? refuseChannel(channel) : deliveryOf(reply);
     } catch (error) {
       return { outcome: "later", reason: reasonOf(error) };
     }
@@ -212,10 +220,7 @@ class Mattermost extends ChatBot {
       "GET",
       `/api/v4/teams/name/${teamPart}/channels/name/${namePart}`,
     );
-    if (reply.status === 404) {
-      const reason = diagnose("mattermost-no-channel", { channel });
-      return { outcome: "refused", reason };
-    }
+    if (NO_CHANNEL_STATUSES.includes(reply.status)) return refuseChannel(channel);
 
     const delivery = deliveryOf(reply);
     if (delivery.outcome !== "delivered") return delivery;
@@ -239,6 +244,10 @@ class Mattermost extends ChatBot {
       ...(document === undefined ? {} : { body: JSON.stringify(document) }),
     });
   }
+}
+
+function refuseChannel(channel: string): Failure {
+  return { outcome: "refused", reason: diagnose("mattermost-no-channel", { channel }) };
 }
 
 /** Escapes Markdown, so that a name in the text can't turn into a disguised link. */

@@ -31,9 +31,17 @@ const TEMPORARY_ERRORS: readonly string[] = [
   "fatal_error",
   "service_unavailable",
   "request_timeout",
+  // `chat.postMessage` has both spellings.
   "ratelimited",
+  "rate_limited",
   "team_added_to_org",
 ];
+
+/**
+ * The subtypes of a new message that a person has typed: none, a reply that is also sent to the
+ * channel, and a message with a file. Other subtypes are events such as an edit.
+ */
+const TYPED_SUBTYPES: readonly unknown[] = [undefined, "thread_broadcast", "file_share"];
 
 const envelopeDocument = v.object({
   type: v.string(),
@@ -185,7 +193,7 @@ class Slack extends ChatBot {
     const isDirect = rest.channel_type === "im";
     const isQuestion = rest.type === "app_mention" || isDirect;
     const isFromBot = user === this.bot?.user || rest.bot_id !== undefined;
-    if (!isQuestion || isFromBot || rest.subtype !== undefined) return done();
+    if (!isQuestion || isFromBot || !TYPED_SUBTYPES.includes(rest.subtype)) return done();
 
     const thread = thread_ts ?? (isDirect ? undefined : ts);
     this.listener({
