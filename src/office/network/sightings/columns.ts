@@ -64,24 +64,21 @@ function readCell(label: RegExpExecArray, row: string, legend: Legend): State {
  */
 function findCells({ 0: name, index, input: heading }: RegExpExecArray, row: string): string[] {
   const end = index + name.length;
-  const cellBy = (separator: RegExp) => {
-    const split = (text: string) => text.split(separator).map(unquote);
+  const cellBy = (split: (text: string) => readonly string[]) => {
     const cells = split(row);
     const column = split(heading.slice(0, end)).length - 1;
-    return cells.length === split(heading).length && cells.length > 1 ? [cells[column] ?? ""] : [];
+    const fits = cells.length === split(heading).length && cells.length > 1;
+    return fits ? [unquote(cells[column] ?? "")] : [];
   };
 
   const delimiter = DELIMITERS.find((one) => heading.includes(one) && row.includes(one));
-  // A delimiter between quotes belongs to the cell.
-  const delimited = delimiter
-    ? cellBy(new RegExp(`[${delimiter}](?=(?:[^"]*"[^"]*")*[^"]*$)`))
-    : [];
+  const delimited = delimiter ? cellBy((text) => splitDelimited(text, delimiter)) : [];
   if (delimited.length > 0) return delimited;
 
   const words = [...row.matchAll(/[^\s|]+/g)];
   const below = words.find((word) => word.index < end && word.index + word[0].length > index);
   const last = end === heading.length ? words.at(-1) : undefined;
-  const [counted] = [...cellBy(/(?<=\S)\s{2,}/), ...cellBy(/(?<=\S)\s+/)];
+  const [counted] = [/\s{2,}/, /\s+/].flatMap((gap) => cellBy((text) => text.trim().split(gap)));
   return [counted, below?.[0], last?.[0]].filter((cell) => cell !== undefined);
 }
 
@@ -113,6 +110,11 @@ function splitFields(row: string): readonly string[] {
     .map(unquote)
     .filter(Boolean);
   return cells.length > 1 ? cells : row.split(" ");
+}
+
+/** Splits a line at each delimiter that isn't between quotes. */
+function splitDelimited(text: string, delimiter: string): readonly string[] {
+  return text.replace(/"[^"]*"/g, (quoted) => quoted.replaceAll(delimiter, " ")).split(delimiter);
 }
 
 function unquote(cell: string): string {
