@@ -84,7 +84,7 @@ async function testTeams(page: Page, context: TestContext): Promise<void> {
   await openSettingsPage(page, "Notifications");
   await press("Add Microsoft Teams");
   await page.locator(".item").getByLabel("URL").fill(`${url}/flow?sig=hush`);
-  await page.getByLabel("weekly report").check();
+  assert.ok(await page.getByLabel("weekly report").isChecked());
   await press("Send a test");
   await page.getByText("Save your changes first.").waitFor();
   await press("Save");
