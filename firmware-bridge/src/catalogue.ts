@@ -151,6 +151,16 @@ export function discoverableOf(platform: unknown): DiscoveryRules | undefined {
   return described?.discoverable;
 }
 
+/** Whether the devices of a platform are attached to one Pi. False for an unknown platform. */
+export function isWired(platform: unknown): boolean {
+  const name = NAMES.find((candidate) => candidate === platform);
+  if (name === undefined || name === "push") return false;
+
+  const { reach, isInNetwork }: Pick<Platform, "settings" | "reach"> & { isInNetwork?: boolean } =
+    PLATFORMS[name];
+  return reach === undefined && !isInNetwork;
+}
+
 const NAMES = Object.keys(PLATFORMS) as readonly PlatformName[];
 
 /**

@@ -49,7 +49,7 @@ const RETRY_AFTER = {
 
 const CONFIG: ConversionConfig = {
   target: "draft-2020-12",
-  ignoreActions: ["check", "finite", "readonly", "transform"],
+  ignoreActions: ["check", "finite", "readonly", "tidy_name", "transform"],
   overrideRef: ({ referenceId }) => `#/components/schemas/${referenceId}`,
   overrideSchema: ({ valibotSchema: { type }, jsonSchema }) => {
     // Client generators only allow other fields if the schema says so explicitly.

@@ -4,6 +4,7 @@
 import { join } from "node:path";
 import * as v from "valibot";
 import { isName, NAME_LENGTH_MAX } from "#base/readings/reading";
+import { tidyName } from "#base/text/name";
 import { roomKey, roomOfPi } from "#base/text/room-name";
 import { type ConfigFile, fileSchema, type Settings } from "./schema.ts";
 
@@ -91,7 +92,7 @@ export function completeConfig(
 
 /** Maps the key of the file's room to its name. The map is empty if the two are the same. */
 function roomNames({ node }: ConfigFile): ReadonlyMap<string, string> {
-  const name = node?.room;
+  const name = node?.room && tidyName(node.room);
   return new Map(name === undefined || roomKey(name) === name ? [] : [[roomKey(name), name]]);
 }
 

@@ -6,7 +6,7 @@ import { dirname, join } from "node:path";
 import { type JsonSchema, toJsonSchema } from "@valibot/to-json-schema";
 import * as v from "valibot";
 import { actuatorSettingsOf, failSafeOf } from "#firmware-bridge/actuators/catalogue";
-import { PLATFORMS, roleOf } from "#firmware-bridge/catalogue";
+import { isWired, PLATFORMS, roleOf } from "#firmware-bridge/catalogue";
 import { commonSettings, type Platform } from "#firmware-bridge/sensors/platform";
 import { officeSchema } from "./office-schema.ts";
 import { fileSchema } from "./schema.ts";
@@ -33,10 +33,8 @@ export function officeJsonSchema(): JsonSchema {
 
 /** Describes every device platform for the API, including the JSON Schema of its settings. */
 export function platformDocuments() {
-  const platforms = Object.entries<
-    Pick<Platform, "settings" | "i2c" | "reach"> & { readonly isInNetwork?: boolean }
-  >(PLATFORMS);
-  return platforms.map(([name, { settings, i2c, reach, isInNetwork }]) => {
+  const platforms = Object.entries<Pick<Platform, "settings" | "i2c">>(PLATFORMS);
+  return platforms.map(([name, { settings, i2c }]) => {
     const role = roleOf(name);
     const { update_interval = commonSettings.update_interval } = settings;
     const entries: v.ObjectEntries = {
@@ -53,7 +51,7 @@ export function platformDocuments() {
     return {
       name,
       role,
-      is_wired: reach === undefined && !isInNetwork && name !== "push",
+      is_wired: isWired(name),
       fail_safe: failSafeOf(name),
       settings: toJsonSchema(v.object(entries), OPTIONS),
     };

@@ -8,11 +8,11 @@ import {
   list,
   listen,
   mapping,
-  name,
   number,
   oneOf,
   optional,
   peer,
+  piName,
   rename,
   room,
   subnet,
@@ -20,16 +20,20 @@ import {
   timerDuration,
   withDefault,
 } from "#base/settings/schema-values";
+import { tidyName } from "#base/text/name";
 import { PLACE_LENGTH_MAX } from "#base/text/room-name";
 
 export const OFFICE_NAME_DEFAULT = "watercooler";
 
 const PLACE_ALLOWED = `text of 1 to ${PLACE_LENGTH_MAX} characters`;
-const place = v.pipe(text(1), v.maxLength(PLACE_LENGTH_MAX, PLACE_ALLOWED));
+const place = v.pipe(text(1), v.maxLength(PLACE_LENGTH_MAX, PLACE_ALLOWED), v.transform(tidyName));
 const floor = v.union([place, v.pipe(number, v.transform(String))], PLACE_ALLOWED);
 
 const node = mapping({
-  name: optional(name, "The name of this Pi. Defaults to its host name."),
+  name: optional(
+    piName,
+    'The name of this Pi, where "Lab Pi" becomes `lab-pi`. Defaults to its host name.',
+  ),
   room: optional(
     room,
     "The room that this Pi is in. Defaults to the Pi's name without the `-pi` ending.",

@@ -1,7 +1,7 @@
 // Catches text that is valid YAML but probably a mistake, such as a password that is cut off at a
 // `#`, or an invisible character that was pasted along with a value.
 
-import { type Document, isScalar, type Node, visit } from "yaml";
+import { type Document, isPair, isScalar, type Node, visit } from "yaml";
 
 /** Something that YAML reads differently from what its writer most likely meant. */
 interface Trap {
@@ -13,8 +13,11 @@ interface Trap {
 
 /** Invisible characters that often come along with text from a chat or a web page. */
 const INVISIBLE = /[\u00ad\u200b\u200e\u200f\u202a-\u202e\u2060\u2066-\u2069\ufeff]/;
-/** A no-break space where YAML needs a plain one: around a text, or after a key's colon. */
-const SPECIAL_SPACE = /^(?:[\w-]+:)?\u00a0|\u00a0$/;
+const SPECIAL_SPACE_AT_END = /^\u00a0|\u00a0$/;
+/** YAML needs a plain space after a key's colon, and otherwise reads the whole line as a text. */
+const SPECIAL_SPACE_AFTER_KEY = /^[\w-]+:\u00a0/;
+/** The keys whose values are names. `tidyName` later removes their invisible characters. */
+const NAME_KEY = /^(?:name|aliases|node|(?:for_)?rooms?|floor|building|sensor)$/;
 /** The addresses of our I2C chips as `i2cdetect` prints them: in hexadecimal, but without 0x. */
 const CHIP_ADDRESS = /^(?:23|44|45|48|49|61|62|69|76|77)$/;
 /** A number such as 1.000 or 12.500, whose dot was probably meant to separate thousands. */
@@ -57,10 +60,13 @@ export function findTraps(document: Document): readonly Trap[] {
         );
       }
     },
-    Scalar: (_, scalar) => {
+    Scalar: (position, scalar, path) => {
       const { value, type, comment } = scalar;
       if (typeof value !== "string") return;
-      if (INVISIBLE.test(value) || SPECIAL_SPACE.test(value)) {
+
+      const isName = position !== "key" && NAME_KEY.test(String(path.findLast(isPair)?.key));
+      const hasInvisible = INVISIBLE.test(value) || SPECIAL_SPACE_AT_END.test(value);
+      if ((hasInvisible && !isName) || SPECIAL_SPACE_AFTER_KEY.test(value)) {
         add(
           "error",
           scalar,

@@ -13,15 +13,37 @@ const MAC = "3c:2a:f4:09:08:07";
 
 /** The key of each thing, followed by its other spellings. No name resembles its key. */
 const SPELLINGS = {
-  room: ["lab", "Sala de reuniões (floor 1)", "sala de reunioes, floor 1"],
-  device: ["d1", "Front door", "FRONT DOOR", "Front door (lab-pi)", "lab-pi/Front door"],
-  actuator: ["d2", "Desk lamp", "desk lamp"],
-  host: [MAC, "3C-2A-F4-09-08-07", "3c2a.f409.0807", "Laser printer", "10.20.0.31"],
+  room: [
+    "lab",
+    "Sala de reuniões (floor 1)",
+    "sala de reunioes, floor 1",
+    " Sala\u00a0de reu\u00adniões (floor 1)\u200b ",
+  ],
+  device: [
+    "d1",
+    "Front door",
+    "FRONT DOOR",
+    "Front door (lab-pi)",
+    "lab-pi/Front door",
+    " Front\u00a0door ",
+  ],
+  actuator: ["d2", "Ana's lamp", "ana's lamp", " Ana’s\u00a0lamp "],
+  host: [
+    MAC,
+    "3C-2A-F4-09-08-07",
+    "3c2a.f409.0807",
+    "Laser printer",
+    "10.20.0.31",
+    " Laser\u00a0printer ",
+  ],
+  floor: ["1", "\u00a01 "],
 } as const;
 type Thing = keyof typeof SPELLINGS;
 
 function findThing(field: string, path = ""): Thing | undefined {
   if (field === "sensor" || (field === "id" && path.startsWith("/v1/devices/"))) return "device";
+  // Commands that take a floor add rooms, which can't be repeated with another spelling.
+  if (field === "floor" && path === "") return undefined;
   if (field === "mac") return "host";
   return Object.hasOwn(SPELLINGS, field) ? (field as Thing) : undefined;
 }
@@ -31,7 +53,7 @@ async function startOffice(context: TestContext): Promise<MemoryPi> {
   await pi.call("PATCH /v1/rooms/lab", { name: "Sala de reuniões", floor: "1" });
   await pi.call("POST /v1/rooms", { name: "Sala de reuniões", floor: "2" });
   await pi.call("PUT /v1/devices/d1", { platform: "push", name: "Front door" });
-  const lamp = { platform: "simulated_switch", name: "Desk lamp", kind: "light" };
+  const lamp = { platform: "simulated_switch", name: "Ana's lamp", kind: "light" };
   await pi.call("PUT /v1/devices/d2", lamp);
   await pi.call("POST /v1/network/sightings", { sightings: [`${MAC} 10.20.0.31`] });
   await pi.call(`PUT /v1/network/${MAC}`, { name: "Laser printer" });
@@ -51,6 +73,8 @@ const REQUIRED: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {
   "PUT /v1/plan/places/{room}": { x: 0.5, y: 0.5 },
   "PUT /v1/calendars/{room}": { address: "https://calendar.example/lab.ics" },
   "POST /v1/tokens": { name: "Script", role: "push" },
+  "POST /v1/plan/pictures": { type: "image/png", data: "AAAA" },
+  "POST /v1/rooms": { name: "Sala de reuniões" },
   "POST /v1/exclusions": { from: "-2h" },
   "PUT /v1/actuators/{room}/{actuator}": { state: "auto" },
   "POST /v1/readings": { sensor: "d1", kind: "temperature", value: 21 },

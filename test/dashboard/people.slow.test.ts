@@ -145,6 +145,32 @@ test("a phone keeps its last eight addresses, and they are removed together", {
   assert.deepEqual(registered(), [[macOf(1), "Rui"]]);
 });
 
+test("a name can be typed as a phone types it, and the page recognises the same names as the Pi", {
+  skip,
+}, async (context) => {
+  const { port, registered, browseAs } = await servePeople(context, ["Chloé"]);
+  const enterName = async (mac: string, name: string) => {
+    browseAs(mac);
+    const { page } = await openPage(browser, context, port, { viewport: PHONE });
+    await page.getByRole("link", { name: "Register my phone" }).click();
+    await page.locator("#my-name").fill(name);
+    return page;
+  };
+
+  const sean = await enterName(privateMacOf(2), "Seán\u00a0O’Brien ");
+  await button(sean, "Register").click();
+  await tableRow(sean, "Seán O'Brien").waitFor();
+  await screenshot(sean, "typed-name");
+
+  const chloe = await enterName(privateMacOf(3), "Chloe");
+  await chloe.getByLabel("Code").fill("00000000");
+  await screenshot(chloe, "known-name");
+  await button(chloe, "Register").click();
+  await chloe.getByText("Done. Chloé will be shown").waitFor();
+  const owners = registered().map(([, person]) => person);
+  assert.deepEqual(owners.sort(), ["Chloé", "Chloé", "Seán O'Brien"]);
+});
+
 test("an administrator can decline or approve a phone that lacks the code, and can remove a person", {
   skip,
 }, async (context) => {

@@ -1,7 +1,8 @@
 // Generates the IDs of the things that people add, such as devices, rules and destinations.
 
 import { pick, type Random } from "../random.ts";
-import { roomKey } from "./room-name.ts";
+import { isSameName, nameKey } from "./name.ts";
+import { keyOfTypedName, roomKey } from "./room-name.ts";
 
 /** There are no vowels, so a suffix never spells a word, and no characters that look alike. */
 const SUFFIX_CHARACTERS = [..."bcdfghjkmnpqrstvwxz23456789"];
@@ -25,12 +26,11 @@ export function newId(name: string, random: Random, isTaken?: (id: string) => bo
 
 /** Returns the part of an ID that comes from the name, such as `fan-heater`. */
 export function idStem(name: string): string {
-  const shortened = roomKey(name).replaceAll(".", "-").slice(0, STEM_LENGTH_MAX);
+  const shortened = keyOfTypedName(name).replaceAll(".", "-").slice(0, STEM_LENGTH_MAX);
   return shortened.replace(/[-_]+$/, "");
 }
 
 /** Whether someone who typed `text` means this name, as in "fan heater" or `fan-heater`. */
 export function isCalled(name: string, text: string): boolean {
-  const wanted = text.toLowerCase();
-  return wanted === name.toLowerCase() || wanted === roomKey(name);
+  return isSameName(name, text) || nameKey(text) === roomKey(name);
 }

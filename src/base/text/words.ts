@@ -2,6 +2,7 @@
 // and keywords.
 
 import { canonicalMac } from "../mac.ts";
+import { tidyName } from "./name.ts";
 
 /**
  * Matches one word: a MAC address, an IP address, a time, a number, or a run of letters and digits.
@@ -34,7 +35,7 @@ const NUMBER = /^-?\d+(?:\.\d+)?$/;
  * standard form, and a decimal comma becomes a point.
  */
 export function wordsOf(text: string): readonly string[] {
-  const normalized = text
+  const normalized = tidyName(text)
     .normalize("NFKD")
     .replace(/\p{M}|['’`´]/gu, "")
     .toLowerCase();

@@ -4,6 +4,7 @@
 
 import type { FunctionComponent } from "preact";
 import { useState } from "preact/hooks";
+import { tidyName } from "#base/text/name";
 import type { AdministratorDocument } from "#office/access/schemas";
 import { ReadStatus } from "../connection/read-status.tsx";
 import { send } from "../connection/requests.ts";
@@ -99,11 +100,11 @@ interface OpenDialog {
 function AddAdministrator({ close }: Pick<DialogProps, "close">) {
   const t = useTexts("access");
   const submit = async ({ username = "", newPassword: password }: Fields) => {
-    const result = await send("POST", PATH, { name: username.trim(), password });
+    const result = await send("POST", PATH, { name: tidyName(username), password });
     return translateError(result, { 409: t("nameTaken"), 422: t("passwordTooEasy") });
   };
 
-  const report = ({ username = "" }: Fields) => close(t("canSignIn", { name: username.trim() }));
+  const report = ({ username = "" }: Fields) => close(t("canSignIn", { name: tidyName(username) }));
 
   return (
     <FormDialog title={t("addAdministrator")} submit={submit} onSuccess={report} close={close}>
@@ -117,7 +118,7 @@ function AddAdministrator({ close }: Pick<DialogProps, "close">) {
 function RenameAdministrator({ person: { id, name }, close }: DialogProps) {
   const t = useTexts("access");
   const submit = async ({ username = "" }: Fields) => {
-    const result = await send("PATCH", `${PATH}/${id}`, { name: username.trim() });
+    const result = await send("PATCH", `${PATH}/${id}`, { name: tidyName(username) });
     // The user may have renamed themselves, and the header shows their name.
     if (result.ok) void refreshUser();
     return translateError(result, { 409: t("nameTaken") });

@@ -2,6 +2,7 @@
 // scripts.
 
 import { useState } from "preact/hooks";
+import { tidyName } from "#base/text/name";
 import type { NewTokenDocument, TokenDocument } from "#office/access/schemas";
 import type { DeviceDocument } from "#office/devices/schemas";
 import { lastingUrl } from "#office/status/shared/lasting-url";
@@ -152,7 +153,7 @@ function TokenForm({ office, created, cancel }: FormProps) {
 
   const submit = async ({ name = "", days, place = "{}" }: Fields) => {
     const expiry = days ? await expiryAfter(Number(days)) : null;
-    const body = { name: name.trim(), role, expires_at: expiry, ...JSON.parse(place) };
+    const body = { name: tidyName(name), role, expires_at: expiry, ...JSON.parse(place) };
     const result = await send<NewTokenDocument>("POST", "/v1/tokens", body);
     if (result.ok) created(result.document);
     return result;

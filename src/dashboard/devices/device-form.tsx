@@ -2,6 +2,7 @@
 // from the JSON Schema of the device's platform. Required and common fields are always visible, and
 // the others are in a collapsed section.
 
+import { tidyName } from "#base/text/name";
 import { trueLast } from "../browser/sorting.ts";
 import { useMeasurements } from "../connection/use-measurements.ts";
 import "../forms/settings-form.css";
@@ -334,7 +335,7 @@ function findMqttFields(values: Values): Record<"required" | "hidden", readonly 
 }
 
 function addDevice({ place = "", password, ...settings }: Values, office: LiveOffice) {
-  const room = roomOfName(String(place).trim(), office) || undefined;
+  const room = roomOfName(tidyName(String(place)), office) || undefined;
   const device = { ...settings, room, password: password || undefined };
 
   return send<DeviceDetailsDocument>("POST", "/v1/devices", device);

@@ -2,6 +2,7 @@
 
 import { useState } from "preact/hooks";
 import { DEVICE_NAME_LENGTH_MAX } from "#base/readings/reading";
+import { tidyName } from "#base/text/name";
 import type { DeviceDocument } from "#office/devices/schemas";
 import { setQuery, useQuery } from "../browser/address.ts";
 import type { LiveOffice } from "../connection/office.ts";
@@ -56,7 +57,7 @@ export function DeviceMenu({ office, device, devices }: Props) {
 
   const change = (fields: object) =>
     saveEdit(path, { base, edited: { ...base, ...fields }, valuesOf, ...texts });
-  const rename = (fields: Fields) => change({ name: fields.name?.trim() });
+  const rename = ({ name = "" }: Fields) => change({ name: tidyName(name) });
   const move = (fields: Fields) => {
     const room = roomOfName(fields.room ?? "", office);
     const preview = room === base.room ? undefined : dependentsPath(path, { room });

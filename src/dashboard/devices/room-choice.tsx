@@ -1,6 +1,7 @@
 // Form controls for choosing a room, either by tapping an existing room or by typing a name.
 
 import { useRef, useState } from "preact/hooks";
+import { tidyName } from "#base/text/name";
 import { ROOM_NAME_LENGTH_MAX, roomKey } from "#base/text/room-name";
 import type { LiveOffice } from "../connection/office.ts";
 import type { FieldTexts } from "../forms/conflict-dialog.tsx";
@@ -51,7 +52,7 @@ export function RoomChoice({ office, proposed }: { office: LiveOffice; proposed:
 
   return (
     <>
-      <input ref={field} type="hidden" name="room" value={typed.trim() || roomName(tapped)} />
+      <input ref={field} type="hidden" name="room" value={tidyName(typed) || roomName(tapped)} />
       <fieldset class="room-choice" disabled={typed !== ""}>
         <legend>{t("whichRoom")}</legend>
         {rooms.map((room) => (

@@ -2,6 +2,7 @@
 // "watched", an alert is raised when it leaves the network.
 
 import { useId, useState } from "preact/hooks";
+import { tidyName } from "#base/text/name";
 import { HOST_NAME_LENGTH_MAX, type HostDocument } from "#office/network/schemas";
 import { send } from "../connection/requests.ts";
 import { may, useUser } from "../connection/user.ts";
@@ -122,7 +123,10 @@ function LabelForm({ host, close }: Pick<DialogProps, "host" | "close">) {
   const [base] = useState(hostLabel(host));
 
   const save = () => {
-    const edited = { name: name.trim() || undefined, watched: isWatched && person === undefined };
+    const edited = {
+      name: tidyName(name) || undefined,
+      watched: isWatched && person === undefined,
+    };
     // This labels a field in the conflict dialog. Only the name can appear there, because two
     // people who both change a checkbox give it the same value.
     const labelOf = () => t("hostName");
@@ -166,7 +170,8 @@ function hostLabel({ name, watched }: HostDocument) {
 function OwnerForm({ host, people, close }: Omit<DialogProps, "action">) {
   const t = useTexts("network");
   const listId = useId();
-  const give = ({ owner = "" }) => assignHost(host.mac, knownName(owner, people) ?? owner);
+  const give = ({ owner = "" }) =>
+    assignHost(host.mac, knownName(owner, people) ?? tidyName(owner));
   return (
     <Form button={t("give")} submit={give} onSuccess={close} cancel={close}>
       <InputField

@@ -1,6 +1,7 @@
 // The page of a single Pi, with its problems, devices, updates and system check. Any Pi can serve
 // the page of any other Pi.
 
+import { tidyName } from "#base/text/name";
 import { may, useUser } from "../connection/user.ts";
 import "./pis.css";
 import { useEffect, useState } from "preact/hooks";
@@ -179,8 +180,8 @@ function RenamePi({ office, pi, close }: Props & { close(): void }) {
   const [shownRoom] = useState(roomName(base.room));
 
   const save = async (fields: Fields) => {
-    const name = fields.name?.trim();
-    const room = fields.room?.trim();
+    const name = tidyName(fields.name ?? "");
+    const room = tidyName(fields.room ?? "");
     const edited = {
       // A Pi's name has the same form as a room's key, so "Lab Pi" becomes `lab-pi`.
       name: name ? roomKey(name) : base.name,

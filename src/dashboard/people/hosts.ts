@@ -1,9 +1,9 @@
 // Names, sorts and searches the hosts on the office network.
 
 import type { TFunction } from "i18next";
+import { nameKey } from "#base/text/name";
 import type { HostDocument } from "#office/network/schemas";
 import { trueFirst, trueLast } from "../browser/sorting.ts";
-import { plainText } from "../parts/plain-text.ts";
 
 /**
  * A search for a MAC address needs this many hex digits. Fewer digits would match too many
@@ -48,13 +48,13 @@ export function findHosts<T extends HostDocument>(
   hosts: readonly T[],
   t: TFunction<"common">,
 ): readonly T[] {
-  const wanted = plainText(text).trim();
+  const wanted = nameKey(text);
   if (wanted === "") return hosts;
 
   const words = wanted.split(/\s+/);
   const matches = hosts.filter((host) => {
     const facts = [host.mac, ...host.ips, ...namesOf(host, t), makerOf(host, t)];
-    const searchable = plainText(facts.join(" "));
+    const searchable = nameKey(facts.join(" "));
     return words.every((word) => searchable.includes(word) || isPartOfMac(word, host.mac));
   });
 

@@ -2,6 +2,7 @@
 // using. The Pi detects the device's MAC address, so the user doesn't have to type it.
 
 import { useState } from "preact/hooks";
+import { tidyName } from "#base/text/name";
 import type { CallerDocument } from "#office/people/schemas";
 import { useShared } from "../browser/shared.ts";
 import type { LiveOffice } from "../connection/office.ts";
@@ -134,7 +135,7 @@ function NewDevice({ device, office, isWanted, report }: Props & DeviceProps) {
   const [takenNames, setTakenNames] = useState<readonly string[]>([]);
   const [askedFor, setAskedFor] = useState<string>();
   const existingName = knownName(typedName, isHidden ? takenNames : [...office.people.keys()]);
-  const name = existingName ?? typedName.trim();
+  const name = existingName ?? tidyName(typedName);
   const requestedName = askedFor ?? device.requested_for;
 
   const register = async () => {

@@ -1,5 +1,6 @@
 // The menu of a row on the People page, and the dialog for renaming a person.
 
+import { tidyName } from "#base/text/name";
 import type { PersonDocument } from "#office/people/schemas";
 import { errorText, send, type WriteResult } from "../connection/requests.ts";
 import { useErrorReporter } from "../forms/action-error.tsx";
@@ -55,7 +56,7 @@ export function RenamePerson({ person, report, close }: RenameProps) {
   const t = useTexts("people");
 
   const save = async ({ name: typed = "" }) => {
-    const name = typed.trim();
+    const name = tidyName(typed);
     const result = await send("PATCH", personPath(person), { name });
     if (!result.ok) return result;
 

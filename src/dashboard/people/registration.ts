@@ -5,6 +5,7 @@
 // Pi stores this code in a cookie that scripts can't read, and that Safari doesn't delete after a
 // week.
 
+import { isSameName } from "#base/text/name";
 import type { CallerDocument } from "#office/people/schemas";
 import { CODE_DIGITS, codeOf } from "#office/people/shared/phone-code";
 import { isSignedIn } from "../connection/credential.ts";
@@ -35,7 +36,7 @@ export function newCode(): string {
 
 /** Returns the API path of a person. */
 export function personPath(person: string): string {
-  return `/v1/people/${encodeURIComponent(person.trim())}`;
+  return `/v1/people/${encodeURIComponent(person)}`;
 }
 
 /** Returns the API path for registering or removing one of a person's devices. */
@@ -45,8 +46,7 @@ export function phonePath(person: string, mac: string, code?: string): string {
 
 /** Returns the registered spelling of a typed name, or undefined if no one has that name. */
 export function knownName(typed: string, names: readonly string[]): string | undefined {
-  const wanted = typed.normalize("NFC").trim().toLowerCase();
-  return names.find((name) => name.toLowerCase() === wanted);
+  return names.find((name) => isSameName(name, typed));
 }
 
 /** Asks the Pi which device this is, and updates `ownDevice`. The response renews the cookie. */

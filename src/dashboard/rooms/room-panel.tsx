@@ -1,6 +1,7 @@
 // The panel in which administrators add, edit and delete a room, and connect its calendar.
 
 import { useState } from "preact/hooks";
+import { tidyName } from "#base/text/name";
 import { isRoomName, PLACE_LENGTH_MAX, ROOM_NAME_LENGTH_MAX } from "#base/text/room-name";
 import { COMFORT_KINDS } from "#config/shared/comfort-range";
 import type { FeedCheckDocument } from "#office/calendars/schemas";
@@ -85,7 +86,7 @@ export function RoomPanel({ office, room: existingRoom, close }: Props) {
     // An error's `place` is the path of the field that it is about.
     const isTaken = failed.status === CONFLICT && failed.errors?.[0]?.place.at(-1) === "name";
     setStatus("");
-    if (isTaken) return setError(t("nameTaken", { name: name.trim() }));
+    if (isTaken) return setError(t("nameTaken", { name: tidyName(name) }));
 
     setError(errorText(failed, tCommon, labelOfMistake));
   };
@@ -123,7 +124,7 @@ export function RoomPanel({ office, room: existingRoom, close }: Props) {
   };
 
   const saveRoomAndCalendar = async () => {
-    if (!isRoomName(name.trim())) return setError(t("badName"));
+    if (!isRoomName(tidyName(name))) return setError(t("badName"));
 
     // Let the Pi test the calendar's address before saving it, because it's never shown again.
     const calendarUrl = calendarAddress.trim();
@@ -285,9 +286,9 @@ function PlaceField({ office, field, label, value, change }: PlaceProps) {
 /** Returns the fields that the panel edits. An empty floor or building becomes undefined. */
 function valuesOf({ name, floor, building, bookable, comfort_range = {} }: Edited | RoomDocument) {
   return {
-    name: name?.trim(),
-    floor: floor?.trim() || undefined,
-    building: building?.trim() || undefined,
+    name: name && tidyName(name),
+    floor: tidyName(floor ?? "") || undefined,
+    building: tidyName(building ?? "") || undefined,
     bookable,
     comfort_range,
   };

@@ -4,6 +4,7 @@
 import type { TFunction } from "i18next";
 import { isCustomKind, measurementOf } from "#base/readings/custom-kind";
 import { editDistance } from "#base/text/edit-distance";
+import { nameKey } from "#base/text/name";
 import { nameOfRoomKey } from "#base/text/room-name";
 import type { DeviceDocument } from "#office/devices/schemas";
 import type { HostDocument } from "#office/network/schemas";
@@ -11,7 +12,6 @@ import { hasSeveralFloors } from "#office/rooms/shared/floor-key";
 import { withQuery } from "../browser/address.ts";
 import { deviceHref, networkHref, piHref, roomHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
-import { plainText } from "../parts/plain-text.ts";
 import { findHosts, makerOf, namesOf } from "../people/hosts.ts";
 import { presenceOfPerson } from "../people/whos-in.tsx";
 import { type ProblemList, type ReaderProblems, titlesOf } from "../problems/reader-problems.ts";
@@ -203,7 +203,7 @@ function isTypo(word: string, known: string): boolean {
 
 /** Splits a text into words, in lower case and without accents. */
 function wordsOf(text: string): readonly string[] {
-  return plainText(text)
+  return nameKey(text)
     .split(/[^\p{L}\p{N}]+/u)
     .filter((word) => word !== "");
 }

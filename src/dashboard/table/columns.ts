@@ -1,8 +1,8 @@
 // Describes the columns and filters of a table, and applies them to its rows.
 
 import type { ComponentChildren } from "preact";
+import { nameKey } from "#base/text/name";
 import { trueLast } from "../browser/sorting.ts";
-import { plainText } from "../parts/plain-text.ts";
 import { compareNames } from "../texts/format.ts";
 
 export interface Column<Row> {
@@ -78,11 +78,11 @@ export function rowsContaining<Row>(
   rows: readonly Row[],
   textOf: (row: Row) => string,
 ): readonly Row[] {
-  const words = plainText(typed).split(/\s+/).filter(Boolean);
+  const words = nameKey(typed).split(/\s+/).filter(Boolean);
   if (words.length === 0) return rows;
 
   return rows.filter((row) => {
-    const text = plainText(textOf(row));
+    const text = nameKey(textOf(row));
     return words.every((word) => text.includes(word));
   });
 }

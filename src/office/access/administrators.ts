@@ -4,11 +4,11 @@
 import * as v from "valibot";
 import type { Change } from "#base/change";
 import { refusal } from "#base/problems/refusals";
+import { isSameName } from "#base/text/name";
 import type { FeatureContext } from "#feature/feature";
 import { list, optionalField, textParameter } from "#feature/fields";
 import { type Operation, operation, Refused } from "#feature/operation";
 import type { Replica } from "#mesh/protocol/replica/replica";
-import { personKey } from "../network/shared/person-name.ts";
 import type { FailedSignIns } from "./audit/failed-sign-ins.ts";
 import { creationBy, creationDocument, newId, officeNowMs } from "./credentials.ts";
 import type { PasswordChecks } from "./password-checks.ts";
@@ -37,9 +37,7 @@ export function currentAdministrators(replica: Replica) {
 
 /** Finds administrators by name. After a network partition, two can have the same name. */
 export function findAdministratorsByName(replica: Replica, name: string) {
-  return currentAdministrators(replica).filter(
-    ({ value }) => personKey(value.name) === personKey(name),
-  );
+  return currentAdministrators(replica).filter(({ value }) => isSameName(value.name, name));
 }
 
 /** Returns who last reset an administrator's password and when, if anybody has. */

@@ -6,13 +6,13 @@
 
 import { setNewest } from "#base/maps";
 import { refusal } from "#base/problems/refusals";
+import { nameKey } from "#base/text/name";
 import { pause } from "#base/time/deadline";
 import { SECOND_MS } from "#base/time/time";
 import { TokenBucket } from "#base/token-bucket";
 import type { RequestSender } from "#feature/caller";
 import type { FeatureContext } from "#feature/feature";
 import { Refused } from "#feature/operation";
-import { personKey } from "../network/shared/person-name.ts";
 import { EXAMPLE_PASSWORD } from "./shared/passwords.ts";
 
 /** After its first few failures, an address or an account gets one more attempt in this time. */
@@ -113,7 +113,7 @@ export class PasswordChecks {
     { clientKey = "" }: RequestSender,
   ): Promise<Candidate | undefined> {
     const { secrets, timers, clock } = this.context;
-    const name = personKey(attempt.name);
+    const name = nameKey(attempt.name);
 
     const sender = this.senderAt(clientKey);
     if (!sender.attempts.take(1, clock.monotonicMs())) throw tooManyAttempts();

@@ -7,5 +7,5 @@ import { labelTable } from "./tables.ts";
 
 /** Returns the change that sets a host's label, or that removes it if `label` is omitted. */
 export function labelChange(mac: string, label?: HostLabel): Change {
-  return labelTable.change(mac, label && { ...label, name: label.name.trim() });
+  return labelTable.change(mac, label);
 }

@@ -5,6 +5,7 @@ import * as v from "valibot";
 import { refusal } from "#base/problems/refusals";
 import { mergePatch } from "#base/settings/values";
 import { matchNamed } from "#base/text/find-named";
+import { nameKey } from "#base/text/name";
 import { meets } from "#feature/caller";
 import { list, optionalField, textParameter } from "#feature/fields";
 import { listOperations } from "#feature/list-operations";
@@ -22,7 +23,6 @@ import {
   hostSchema,
   subnetSchema,
 } from "./schemas.ts";
-import { personKey } from "./shared/person-name.ts";
 import { labelTable } from "./tables.ts";
 
 const params = v.object({ mac: macParameter });
@@ -49,9 +49,8 @@ export const networkOperations: readonly Operation<Network>[] = [
 
       const reader = await readerOf(caller);
       const wantedMac = mac && findMac(mac, caller, network);
-      // `personKey` ignores case, accents and extra spaces.
-      const matchesName = (text = "") =>
-        text !== "" && personKey(text).includes(personKey(name ?? ""));
+      // `nameKey` ignores case, accents and extra spaces.
+      const matchesName = (text = "") => text !== "" && nameKey(text).includes(nameKey(name ?? ""));
       // `hostFor` removes the fields that this caller isn't allowed to see.
       const hosts = network
         .list()

@@ -1,10 +1,10 @@
 // Looks up the people behind MAC addresses: the owners of registered hosts, the names that someone
 // has requested, and the authors of changes.
 
+import { nameKey } from "#base/text/name";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { ofTables } from "#mesh/tables/cached";
 import type { LwwMapWrite } from "#mesh/tables/lww-map";
-import { personKey } from "./shared/person-name.ts";
 import { isIpAddress } from "./shared/visitor-address.ts";
 import { phoneTable, requestTable } from "./tables.ts";
 
@@ -15,19 +15,19 @@ import { phoneTable, requestTable } from "./tables.ts";
 export const ownersByMac = ofTables([phoneTable], (replica): ReadonlyMap<string, string> => {
   const rows = phoneTable.rows(replica);
   const names = chooseSpellings(rows.map(({ value }) => value.person));
-  return new Map(rows.map(({ key, value }) => [key, names.get(personKey(value.person)) ?? ""]));
+  return new Map(rows.map(({ key, value }) => [key, names.get(nameKey(value.person)) ?? ""]));
 });
 
-/** Returns the most frequent spelling for each `personKey`. In a tie, the first sorted wins. */
+/** Returns the most frequent spelling for each `nameKey`. In a tie, the first sorted wins. */
 function chooseSpellings(names: readonly string[]): ReadonlyMap<string, string> {
   const counts = new Map<string, number>();
   for (const person of names) counts.set(person, (counts.get(person) ?? 0) + 1);
 
   const chosen = new Map<string, string>();
   for (const name of [...counts.keys()].sort()) {
-    const best = chosen.get(personKey(name));
+    const best = chosen.get(nameKey(name));
     if (best !== undefined && (counts.get(name) ?? 0) <= (counts.get(best) ?? 0)) continue;
-    chosen.set(personKey(name), name);
+    chosen.set(nameKey(name), name);
   }
   return chosen;
 }

@@ -3,6 +3,8 @@
 import * as v from "valibot";
 import { utf8 } from "#base/bytes/bytes";
 import { refusalMessage } from "#base/problems/refusals";
+import { plainPunctuation, tidyName } from "#base/text/name";
+import { typedName } from "#base/text/typed-name";
 import { described, list, nodeId, optionalField, time, wholeNumber, word } from "#feature/fields";
 
 const PERSON_BYTES_MAX = 64;
@@ -18,6 +20,13 @@ export const personName = v.pipe(
   v.metadata({ pattern: PERSON_PATTERN.source, maxLength: PERSON_BYTES_MAX }),
 );
 
+/** A person's name is stored with plain punctuation, because version 0.9.0 accepts no other. */
+export function tidyPersonName(typed: string): string {
+  return plainPunctuation(tidyName(typed));
+}
+
+export const typedPersonName = typedName(personName, tidyPersonName);
+
 export const phoneCode = v.pipe(
   v.string(),
   v.regex(/^\d{8}$/, refusalMessage("person-code")),
@@ -27,21 +36,22 @@ export const phoneCode = v.pipe(
 
 export const HOST_NAME_LENGTH_MAX = 40;
 
+const hostName = v.pipe(
+  v.string(),
+  // The name must not start with a space, or contain control characters.
+  v.check((text) => /^[^\p{C}\s][^\p{C}]*$/u.test(text), refusalMessage("host-name-invalid")),
+  v.minLength(1),
+  v.maxLength(
+    HOST_NAME_LENGTH_MAX,
+    `The name can have at most ${HOST_NAME_LENGTH_MAX} characters.`,
+  ),
+);
+
 /** The name that an administrator gave a host, and whether its absence raises an alert. */
+export const hostLabel = v.strictObject({ name: hostName, watched: v.optional(v.boolean()) });
+
 export const hostLabelBody = v.pipe(
-  v.strictObject({
-    name: v.pipe(
-      v.string(),
-      // The name must not start with a space, or contain control characters.
-      v.check((text) => /^[^\p{C}\s][^\p{C}]*$/u.test(text), refusalMessage("host-name-invalid")),
-      v.minLength(1),
-      v.maxLength(
-        HOST_NAME_LENGTH_MAX,
-        `The name can have at most ${HOST_NAME_LENGTH_MAX} characters.`,
-      ),
-    ),
-    watched: v.optional(v.boolean()),
-  }),
+  v.strictObject({ ...hostLabel.entries, name: typedName(hostName) }),
   v.examples([{ name: "Printer", watched: true }]),
 );
 export type HostLabel = v.InferOutput<typeof hostLabelBody>;

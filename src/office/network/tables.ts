@@ -13,7 +13,7 @@ import { WALL_MS_MAX } from "#base/time/time";
 import { keyOfParts, singleKey, textKey, wordKey } from "#mesh/tables/keys";
 import { lwwMap } from "#mesh/tables/lww-map";
 import { singleWriterTable } from "#mesh/tables/single-writer-table";
-import { hostLabelBody, NAME_SOURCES, personName, phoneCode } from "./schemas.ts";
+import { hostLabel, NAME_SOURCES, personName, phoneCode } from "./schemas.ts";
 
 /** The API's live lists that have to be refreshed when one of these tables changes. */
 const lists = ["network", "people"];
@@ -147,7 +147,7 @@ export const phoneTable = lwwMap({
 export const labelTable = lwwMap({
   name: "host-label",
   key: macKey,
-  schema: hostLabelBody,
+  schema: hostLabel,
   isPrivate: () => true,
   log: "without key",
   hasFields: () => true,

@@ -4,6 +4,7 @@
 // room.
 
 import * as v from "valibot";
+import { keyOfTypedName } from "#base/text/room-name";
 import { described, list, textParameter } from "#feature/fields";
 import type { Call, Operation } from "#feature/operation";
 import { operation, Refused } from "#feature/operation";
@@ -51,7 +52,7 @@ export function findNode(text: string, nodes: NodeList): NodeView | undefined {
   const pis = nodes.list();
   if (text === "self") return pis.find(({ id }) => id === nodes.self);
 
-  const [named, namesake] = pis.filter(({ name }) => name === text);
+  const [named, namesake] = pis.filter(({ name }) => name === keyOfTypedName(text));
   return pis.find(({ id }) => id === text) ?? (namesake === undefined ? named : undefined);
 }
 

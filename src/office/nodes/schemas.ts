@@ -1,10 +1,16 @@
 // The request and response schemas of the API for Pis and for the mesh.
 
 import * as v from "valibot";
+import { NAME_LENGTH_MAX } from "#base/readings/reading";
+import {
+  canNamePi,
+  keyOfTypedName,
+  ROOM_NAME_LENGTH_MAX,
+  ROOM_NAME_PATTERN,
+} from "#base/text/room-name";
 import {
   described,
   list,
-  name,
   nodeId,
   optionalField,
   roomOfRequest,
@@ -61,10 +67,19 @@ export function nodeDocument(node: NodeView): NodeDocument {
   };
 }
 
+const NAME_RULE = `A name must contain a letter or digit, and can have up to ${ROOM_NAME_LENGTH_MAX} characters.`;
+const piNameOfRequest = v.pipe(
+  v.string(NAME_RULE),
+  v.metadata({ pattern: ROOM_NAME_PATTERN.source, maxLength: NAME_LENGTH_MAX }),
+  v.check(canNamePi, NAME_RULE),
+  v.transform(keyOfTypedName),
+);
+
 export const nodeBody = v.pipe(
   v.strictObject({
-    name: v.exactOptional(
-      v.nullable(name('Use up to 63 lower-case letters, digits, "-", "_" and ".".')),
+    name: optionalField(
+      v.nullable(piNameOfRequest),
+      'The name of the Pi, where "Lab Pi" becomes `lab-pi`.',
     ),
     room: optionalField(
       v.nullable(roomOfRequest),

@@ -2,6 +2,7 @@
 // and only exists as the owner of registered hosts.
 
 import type { Change } from "#base/change";
+import { tidyPersonName } from "../network/schemas.ts";
 import { phoneTable } from "../network/tables.ts";
 import type { RegistrationDocument } from "./schemas.ts";
 
@@ -12,7 +13,7 @@ import type { RegistrationDocument } from "./schemas.ts";
  * `code` is a secret number with which the person can register further hosts under the same name.
  */
 export function phoneChange(mac: string, person?: string, code?: string): Change {
-  const value = person === undefined ? undefined : { person: person.normalize("NFC").trim(), code };
+  const value = person === undefined ? undefined : { person: tidyPersonName(person), code };
   return phoneTable.change(mac, value);
 }
 

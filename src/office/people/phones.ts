@@ -3,11 +3,11 @@
 
 import type { Change } from "#base/change";
 import { refusal } from "#base/problems/refusals";
+import { isSameName } from "#base/text/name";
 import { Refused } from "#feature/operation";
 import { permission, type Requester } from "#feature/permission";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { ownersByMac } from "../network/owners.ts";
-import { personKey } from "../network/shared/person-name.ts";
 import { labelTable, phoneTable } from "../network/tables.ts";
 
 /** Registering needs the role "use", and removing needs none. `checkPhones` checks ownership. */
@@ -80,5 +80,5 @@ export function checkWatches(replica: Replica, changes: readonly Change[]): void
 
 /** Whether two names match, ignoring case and accents. False if either is undefined. */
 export function isSamePerson(left: string | undefined, right: string | undefined): boolean {
-  return left !== undefined && right !== undefined && personKey(left) === personKey(right);
+  return left !== undefined && right !== undefined && isSameName(left, right);
 }

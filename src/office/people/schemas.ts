@@ -2,10 +2,10 @@
 
 import * as v from "valibot";
 import { described, list, optionalField, time } from "#feature/fields";
-import { hostSchema, personName, phoneCode } from "../network/schemas.ts";
+import { hostSchema, phoneCode, typedPersonName } from "../network/schemas.ts";
 
 export const personBody = v.pipe(
-  v.strictObject({ name: personName }),
+  v.strictObject({ name: typedPersonName }),
   v.examples([{ name: "Ana Silva" }]),
 );
 
@@ -56,7 +56,7 @@ export type RegistrationDocument = v.InferOutput<typeof registrationSchema>;
  * Asks an administrator to register a host under an existing name, for someone without the code.
  */
 export const requestBody = v.pipe(
-  v.strictObject({ person: personName }),
+  v.strictObject({ person: typedPersonName }),
   v.examples([{ person: "Ana" }]),
 );
 

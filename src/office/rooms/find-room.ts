@@ -7,7 +7,7 @@ import { groupBy } from "#base/group-by";
 import { getOrCreate } from "#base/maps";
 import { oncePer } from "#base/once-per";
 import { editDistance } from "#base/text/edit-distance";
-import { roomKey } from "#base/text/room-name";
+import { keyOfTypedName, roomKey } from "#base/text/room-name";
 import { type Words, wordsOf } from "#base/text/words";
 import { namesakeLabels, plainName } from "./identity/namesakes.ts";
 import type { KnownRoom } from "./views.ts";
@@ -51,7 +51,7 @@ export function findRoom(text: string, rooms: readonly KnownRoom[]): string | un
 export function roomsCalled(text: string, rooms: readonly KnownRoom[]): readonly string[] {
   if (rooms.some(({ room }) => room === text)) return [text];
 
-  const plain = roomKey(text);
+  const plain = keyOfTypedName(text);
   const sameName = rooms.filter((room) => plainName(room) === plain).map(({ room }) => room);
   if (sameName.length > 0) return sameName;
 

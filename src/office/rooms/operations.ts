@@ -3,6 +3,7 @@
 
 import * as v from "valibot";
 import type { Change } from "#base/change";
+import { keyOfTypedName } from "#base/text/room-name";
 import { kindParameter, list, optionalField, textParameter } from "#feature/fields";
 import type { Operation } from "#feature/operation";
 import { encodedJson, operation, orRefuse } from "#feature/operation";
@@ -48,7 +49,7 @@ export const roomOperations: readonly Operation<Rooms>[] = [
       const nodes = node === undefined ? [] : context.use(nodesFeature).list();
       const wantedNodeIds = new Set([
         node === "self" ? context.self : node,
-        ...nodes.filter(({ name }) => name === node).map(({ id }) => id),
+        ...nodes.filter(({ name }) => name === keyOfTypedName(node ?? "")).map(({ id }) => id),
       ]);
 
       const matching = (onlyRoom === undefined ? rooms.readings() : rooms.readingsIn(onlyRoom))

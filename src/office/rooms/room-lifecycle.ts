@@ -7,6 +7,7 @@
 
 import type { Change } from "#base/change";
 import { refusal } from "#base/problems/refusals";
+import { tidyName } from "#base/text/name";
 import { Refused } from "#feature/operation";
 import type { NodeContext } from "#mesh/node-context";
 import type { Replica } from "#mesh/protocol/replica/replica";
@@ -170,7 +171,7 @@ export function findOrAddRoom(text: string, rooms: KnownRooms): RoomChanges {
     return { room: found, changes: [] };
   }
 
-  const { name, ...place } = parseNameAndPlace(text, rooms.known());
+  const { name, ...place } = parseNameAndPlace(tidyName(text), rooms.known());
   const room = newRoomKey(name, place, rooms);
   const added = roomChange({ room }, room === name ? place : { name, ...place });
   return { room, changes: [added] };

@@ -3,6 +3,7 @@
 // `Refused`.
 
 import { refusal } from "#base/problems/refusals";
+import { tidyName } from "#base/text/name";
 import { isRoomName, ROOM_NAME_LENGTH_MAX } from "#base/text/room-name";
 import { wordsOf } from "#base/text/words";
 import { Refused } from "#feature/operation";
@@ -62,7 +63,8 @@ export function presentOrFormerRoom(text: string, rooms: Rooms): string {
 }
 
 /** Returns the key of an existing room, or chooses a key for a new room and saves its name. */
-export function findOrCreateRoom(text: string, rooms: Rooms): string {
+export function findOrCreateRoom(typed: string, rooms: Rooms): string {
+  const text = tidyName(typed);
   checkNotDeleted(text, rooms);
 
   const known = rooms.known();

@@ -10,12 +10,12 @@ import { type BuiltInKind, type Kind, ROOM_KINDS, targetRange } from "#base/read
 import { PLACE_LENGTH_MAX, ROOM_NAME_LENGTH_MAX } from "#base/text/room-name";
 import { OWN_COMFORT_LIMITS } from "#config/comfort-schema";
 import { PRESETS } from "#config/shared/thermostat-modes";
-import { EXAMPLE_KEY, roomOfRequest } from "#feature/fields";
+import { EXAMPLE_KEY, storedRoomName } from "#feature/fields";
 import { keyOfParts, nameKey, nodeKey, numberKey, singleKey, wordKey } from "#mesh/tables/keys";
 import { lwwMap } from "#mesh/tables/lww-map";
 import { nodeIdField, singleWriterTable } from "#mesh/tables/single-writer-table";
 import { sensorKey } from "../devices/tables.ts";
-import { floorOrBuilding, placeSchema, planPictureSchema } from "./schemas.ts";
+import { placeSchema, planPictureSchema, storedPlaceName } from "./schemas.ts";
 import { PARTS_MAX, PICTURES_MAX } from "./shared/plan-limits.ts";
 
 const lists = ["rooms"];
@@ -65,9 +65,9 @@ export const roomTable = lwwMap({
   name: "room",
   key: nameKey,
   schema: v.object({
-    name: v.optional(roomOfRequest),
-    floor: v.optional(floorOrBuilding),
-    building: v.optional(floorOrBuilding),
+    name: v.optional(storedRoomName),
+    floor: v.optional(storedPlaceName),
+    building: v.optional(storedPlaceName),
     bookable: v.optional(v.boolean("Use true or false.")),
     comfort_range: v.optional(v.object(OWN_COMFORT_LIMITS)),
     /** See `room-lifecycle.ts`. */

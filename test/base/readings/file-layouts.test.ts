@@ -31,6 +31,17 @@ async function read(file: string, text: string, columns: string[] = [], dateOrde
   return { rows, table, warnings, values: rows.map(({ value }) => value) };
 }
 
+test("a room's name can have a curly apostrophe, a no-break space or a joined emoji", async () => {
+  const rooms = ["Director’s office", "Room\u00a0two", "Room two\u200b", "Lab 👩\u200d💻"];
+  const lines = rooms.map((room, at) => `2026-03-24 09:0${at};${room};21,5`);
+  const { rows, warnings } = await read("a.csv", ["time;room;temperature", ...lines].join("\n"));
+  assert.deepEqual(warnings, []);
+  assert.deepEqual(
+    rows.map(({ room }) => room),
+    ["Director’s office", "Room two", "Room two", "Lab 👩💻"],
+  );
+});
+
 test("a heading gives a column's kind and unit, but never its room", async () => {
   for (const [heading, cell, expected] of [
     ["T1", "21", "|temperature|°C|assumed"],

@@ -30,7 +30,7 @@ test("a rename is refused if the Pi is unknown, or if the name is invalid or tak
   const { lab } = await twoPis(context);
 
   await assert.rejects(lab.call("PATCH /v1/nodes/attic-pi", { name: "a" }), { status: 404 });
-  await assert.rejects(lab.call("PATCH /v1/nodes/hall-pi", { name: "Hall Pi" }), { status: 400 });
+  await assert.rejects(lab.call("PATCH /v1/nodes/hall-pi", { name: "?!" }), { status: 400 });
   await assert.rejects(lab.call("PATCH /v1/nodes/hall-pi", { name: "lab-pi" }), { status: 409 });
 });
 

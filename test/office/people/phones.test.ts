@@ -3,12 +3,12 @@ import test from "node:test";
 import * as fc from "fast-check";
 import { toHex } from "#base/bytes/bytes";
 import type { Change } from "#base/change";
+import { nameKey } from "#base/text/name";
 import { BY_MQTT } from "#feature/author";
 import type { Requester } from "#feature/permission";
 import { DELETED_KEYS_MAX } from "#mesh/protocol/replica/writer";
 import { labelChange } from "#office/network/changes";
 import { ownersByMac, writerOf } from "#office/network/owners";
-import { personKey } from "#office/network/shared/person-name";
 import { phoneTable } from "#office/network/tables";
 import { phoneChange } from "#office/people/changes";
 import { cookieFor, formerRegistration, parseCookie } from "#office/people/cookie";
@@ -202,10 +202,10 @@ test("names are compared without regard to case, accents and extra spaces", () =
     ["Weiß", "WEISS", "weiss"],
     ["Σίσυφος", "σισυφοσ", "ΣΊΣΥΦΟΣ"],
   ];
-  for (const spelled of same) assert.equal(new Set(spelled.map(personKey)).size, 1, spelled[0]);
+  for (const spelled of same) assert.equal(new Set(spelled.map(nameKey)).size, 1, spelled[0]);
 
   const apart = ["ana", "anna", "राम", "रम", "はは", "ばば"];
-  assert.equal(new Set(apart.map(personKey)).size, apart.length);
+  assert.equal(new Set(apart.map(nameKey)).size, apart.length);
 });
 
 test("a phone without a code can't take a name that has no code", () => {

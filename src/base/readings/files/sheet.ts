@@ -8,6 +8,7 @@
 // - "entities": Home Assistant's export, in which each row is one change of an entity.
 
 import { parseTextCell } from "../../text/csv-cell.ts";
+import { tidyName } from "../../text/name.ts";
 import { isRoomName, roomKey } from "../../text/room-name.ts";
 import type { Millis } from "../../time/time.ts";
 import { ColumnValues } from "./column.ts";
@@ -162,8 +163,8 @@ export class Sheet {
 
   /** Returns a row's room. In an export, that is its name, unless another room has it too. */
   private readRoom(cells: readonly string[]): string {
-    const room = parseTextCell(this.cellFor(cells, "room"));
-    const name = parseTextCell(this.cellFor(cells, "roomName"));
+    const room = tidyName(parseTextCell(this.cellFor(cells, "room")));
+    const name = tidyName(parseTextCell(this.cellFor(cells, "roomName")));
     if (!this.isExport || this.corrections.roomColumn || !isRoomName(name)) return room;
     if ((this.roomsByName.get(roomKey(name)) ?? room) !== room) return room;
 
@@ -188,7 +189,7 @@ export class Sheet {
     if (known !== undefined) return known;
 
     // If a row only names its sensor, the user can say where that sensor is.
-    const room = this.cellFor(cells, "room");
+    const room = tidyName(this.cellFor(cells, "room"));
     const isUnplaced = room === "" && this.cellFor(cells, "sensor") !== "";
     if (this.roles.has("room") && !isRoomName(room) && !isUnplaced) return undefined;
 

@@ -4,6 +4,7 @@
 import { existsSync } from "node:fs";
 import { EXIT, ExitError } from "#base/exit";
 import { type NodeId, shortId } from "#base/id";
+import { keyOfTypedName } from "#base/text/room-name";
 import { nodeSchema } from "#office/nodes/schemas";
 import { distinctName } from "#office/nodes/shared/distinct-name";
 import {
@@ -119,10 +120,11 @@ async function list(cli: Cli, filters: Filters): Promise<void> {
   cli.report(rows, rows.length > 0 ? table : explainEmpty(filters, "There are no Pis.\n"));
 }
 
-async function rename(cli: Cli, wanted: string, name: string): Promise<void> {
+async function rename(cli: Cli, wanted: string, typed: string): Promise<void> {
   const pi = findPi(await fetchMembers(cli), wanted);
-  await cli.api.send("PATCH", `/v1/nodes/${pi.id}`, { name });
+  await cli.api.send("PATCH", `/v1/nodes/${pi.id}`, { name: typed });
 
+  const name = keyOfTypedName(typed);
   cli.report({ id: pi.id, name }, `Renamed ${pi.name ?? "the Pi"} to ${name}.\n`);
 }
 
@@ -334,7 +336,9 @@ function findPi(members: readonly Member[], wanted: string): Member {
  * `raspberrypi-x7k2`.
  */
 function matching(members: readonly Member[], wanted: string): Member[] {
-  return members.filter(({ id, name }) =>
-    [id, shortId(id), name, distinctName(name ?? "", id as NodeId)].includes(wanted),
+  return members.filter(
+    ({ id, name }) =>
+      [id, shortId(id)].includes(wanted) ||
+      [name, distinctName(name ?? "", id as NodeId)].includes(keyOfTypedName(wanted)),
   );
 }

@@ -5,6 +5,7 @@ import { EXIT, ExitError } from "#base/exit";
 import { shortId } from "#base/id";
 import { optionalText } from "#base/language/optional-text";
 import { textsIn } from "#base/language/translate";
+import { keyOfTypedName } from "#base/text/room-name";
 import { VERSION_PATTERN } from "#base/text/version";
 import { visibleText } from "#base/text/visible-text";
 import {
@@ -173,7 +174,9 @@ async function cancel(cli: Cli): Promise<void> {
 
 async function restart(cli: Cli, wanted: string): Promise<void> {
   const { nodes: pis } = await fetchUpdates(cli);
-  const [pi, ...more] = pis.filter(({ id, name }) => [id, shortId(id), name].includes(wanted));
+  const [pi, ...more] = pis.filter(
+    ({ id, name }) => [id, shortId(id)].includes(wanted) || name === keyOfTypedName(wanted),
+  );
   if (pi === undefined || more.length > 0) {
     const mistake = pi === undefined ? "There is no Pi" : "There are several Pis";
     throw new ExitError(

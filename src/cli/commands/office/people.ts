@@ -3,7 +3,7 @@
 import { randomInt } from "node:crypto";
 import { EXIT, ExitError } from "#base/exit";
 import { isPrivateMac, parseMac } from "#base/mac";
-import { personKey } from "#office/network/shared/person-name";
+import { isSameName } from "#base/text/name";
 import { type PersonDocument, personSchema } from "#office/people/schemas";
 import type { Cli } from "../../cli.ts";
 import { addPlaceFilters, applyFilters, explainEmpty, type Filters } from "../../filters.ts";
@@ -140,7 +140,7 @@ async function rename(cli: Cli, person: string, name: string): Promise<void> {
 
 async function findPerson(cli: Cli, name: string): Promise<PersonDocument> {
   const people = await cli.api.list("/v1/people", personSchema);
-  const found = people.find((person) => personKey(person.person) === personKey(name));
+  const found = people.find((person) => isSameName(person.person, name));
   if (found !== undefined) return found;
 
   const message = `No one called "${name}" was found. To list everyone, run "watercooler people".`;

@@ -1,6 +1,6 @@
 // Names the sensor that is used when a script sends a reading for a room without choosing a sensor.
 
-import { hashOf, roomKey } from "#base/text/room-name";
+import { hashOf, keyOfTypedName } from "#base/text/room-name";
 import { DEVICE_ID_PATTERN } from "./device-id.ts";
 
 /**
@@ -9,6 +9,6 @@ import { DEVICE_ID_PATTERN } from "./device-id.ts";
  * the room's key.
  */
 export function sensorOfRoom(room: string): string {
-  const id = `script-${roomKey(room)}`;
+  const id = `script-${keyOfTypedName(room)}`;
   return DEVICE_ID_PATTERN.test(id) ? id : `script-${hashOf(id)}`;
 }

@@ -2,10 +2,16 @@
 // these reporters are listed and removed. Each host in a report is called a "sighting".
 //
 // The names of reporters and buildings follow the same rules as the names of rooms, which is why
-// this file uses `isRoomName` and `roomKey`.
+// this file uses `isRoomName` and `keyOfTypedName`.
 
 import * as v from "valibot";
-import { isRoomName, ROOM_NAME_LENGTH_MAX, ROOM_NAME_PATTERN, roomKey } from "#base/text/room-name";
+import {
+  isRoomName,
+  keyOfTypedName,
+  ROOM_NAME_LENGTH_MAX,
+  ROOM_NAME_PATTERN,
+} from "#base/text/room-name";
+import { typedName } from "#base/text/typed-name";
 import { SECOND_MS } from "#base/time/time";
 import type { Caller } from "#feature/caller";
 import { list, optionalField, textParameter } from "#feature/fields";
@@ -30,13 +36,18 @@ const NO_REPORTER = "There is no reporter with this name.";
 
 const params = v.object({ reporter: textParameter("router") });
 
+const nameParameter = (example: string) =>
+  typedName(
+    v.pipe(textParameter(example, ROOM_NAME_PATTERN.source), v.check(isRoomName, NAME_RULE)),
+  );
+
 const query = v.strictObject({
   reporter: optionalField(
-    v.pipe(textParameter("Router", ROOM_NAME_PATTERN.source), v.check(isRoomName, NAME_RULE)),
+    nameParameter("Router"),
     "The name of the router or access point. Defaults to the name of the API token.",
   ),
   building: optionalField(
-    v.pipe(textParameter("Boston", ROOM_NAME_PATTERN.source), v.check(isRoomName, NAME_RULE)),
+    nameParameter("Boston"),
     "The building that the reported hosts are in, if the office has more than one.",
   ),
   interval_s: optionalField(
@@ -73,7 +84,7 @@ export const sightingOperations: readonly Operation<Network>[] = [
       422: "The report was ignored, because it has no readable host, only unclear states, or an error message.",
     },
     run: async ({ query, body, caller, context }, network) => {
-      const name = query.reporter?.trim() ?? defaultName(caller);
+      const name = query.reporter ?? defaultName(caller);
       const reporter = name ?? nodeName(context.replica, context.self);
       const building = query.building ?? caller.building;
       const replaced = findReporter(reporter, network);
@@ -165,7 +176,7 @@ function defaultName({ kind, name = "" }: Caller): string | undefined {
 }
 
 function findReporter(name: string, network: Network): Reporter | undefined {
-  return network.sightings.reporters().find(({ key }) => key === roomKey(name));
+  return network.sightings.reporters().find(({ key }) => key === keyOfTypedName(name));
 }
 
 function requireReporter(name: string, network: Network): Reporter {

@@ -3,6 +3,7 @@
 
 import { groupBy } from "#base/group-by";
 import { oncePer } from "#base/once-per";
+import { isSameName } from "#base/text/name";
 import { nameOfRoomKey, roomKey } from "#base/text/room-name";
 import type { KnownRoom, RoomDetails } from "../views.ts";
 
@@ -14,8 +15,7 @@ export const plainName = oncePer(({ room, name }: KnownRoom) => roomKey(name ?? 
 
 /** Whether two floors or two buildings are the same, or both are missing. */
 export function isSamePart(left: string | undefined, right: string | undefined): boolean {
-  const plain = (part = "") => part.normalize("NFKD").replace(/\p{M}/gu, "").trim().toLowerCase();
-  return plain(left) === plain(right);
+  return isSameName(left ?? "", right ?? "");
 }
 
 /** Whether two places name different floors or buildings. A missing one contradicts nothing. */

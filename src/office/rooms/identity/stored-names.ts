@@ -7,6 +7,7 @@ import { mistakeAt, refusal } from "#base/problems/refusals";
 import { isName } from "#base/readings/reading";
 import { isMapping, type Values } from "#base/settings/values";
 import { findNamed } from "#base/text/find-named";
+import { tidyName } from "#base/text/name";
 import { roomKey } from "#base/text/room-name";
 import { Refused } from "#feature/operation";
 import type { Replica } from "#mesh/protocol/replica/replica";
@@ -51,9 +52,12 @@ export function withRoomKeys(
 ): readonly Change[] {
   let rooms: readonly KnownRoom[] | undefined;
   return changes.map(({ key, value }) => {
-    const toRoomKey = (field: string, text: unknown) => {
+    const toRoomKey = (field: string, typed: unknown) => {
+      if (typeof typed !== "string") return typed;
+
+      const text = tidyName(typed);
       // Keep a deleted room's key as it is, so that it isn't taken for the name of another room.
-      if (typeof text !== "string" || office.isDeleted(text)) return text;
+      if (office.isDeleted(text)) return text;
       rooms ??= roomsAfter(changes, office.known());
       return storedKey(text, rooms, [...key.split("/"), field]);
     };
@@ -145,7 +149,16 @@ function withSensorId(rule: Values, changes: readonly Change[], replica: Replica
 
   if (changes.some(({ key }) => deviceTable.keyOf(key) === sensor)) return rule;
 
-  const found = findNamed(listNamedDevices(replica), sensor, "device");
+  // An office file can add a device together with its rule.
+  const stored = listNamedDevices(replica);
+  const added = changes.flatMap(({ key, value }) => {
+    const id = deviceTable.keyOf(key);
+    if (id === undefined || !isMapping(value) || stored.some((device) => device.id === id))
+      return [];
+    return { id, name: String(value.name) };
+  });
+
+  const found = findNamed([...stored, ...added], sensor, "device");
   if (found.ok && !isDeletedDevice(replica, sensor)) return { ...rule, sensor: found.value.id };
   if (found.ok || isName(sensor)) return rule;
 

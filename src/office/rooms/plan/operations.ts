@@ -8,6 +8,7 @@ import { base64 } from "@scure/base";
 import * as v from "valibot";
 import { tryDecode } from "#base/bytes/bytes";
 import { refusal } from "#base/problems/refusals";
+import { isSameName, tidyName } from "#base/text/name";
 import { newId } from "#base/text/readable-id";
 import { roomParameter } from "#feature/fields";
 import { Encoded, type Operation, operation, Refused } from "#feature/operation";
@@ -61,7 +62,7 @@ export const planOperations: readonly Operation<Rooms>[] = [
       409: "The office already has the maximum number of floor plan pictures.",
       422: "The picture is empty, too large, not valid base64, or an incomplete SVG file.",
     },
-    run: async ({ body: { floor, type, data }, caller, context }, rooms) => {
+    run: async ({ body: { floor: typed, type, data }, caller, context }, rooms) => {
       const { replica, random } = context;
       const bytes = decodePicture(data);
       if (type === "image/svg+xml") {
@@ -69,7 +70,10 @@ export const planOperations: readonly Operation<Rooms>[] = [
         if (!isWholeSvg(bytes)) throw new Refused(422, refusal("picture-damaged"));
       }
 
-      const slot = choosePictureSlot(planPictures(replica), floor, rooms.known().map(floorKey));
+      const floors = rooms.known().map(floorKey);
+      const known = floors.includes(typed) ? typed : floors.find((key) => isSameName(key, typed));
+      const floor = known ?? tidyName(typed);
+      const slot = choosePictureSlot(planPictures(replica), floor, floors);
       if (slot === undefined) {
         throw new Refused(409, refusal("too-many-pictures", { max: PICTURES_MAX }));
       }

@@ -1,7 +1,7 @@
 // The filter for floors and buildings. The API, the dashboard and questions all use it, so that a
 // place has the same rooms everywhere.
 
-import { roomKey } from "#base/text/room-name";
+import { keyOfTypedName, roomKey } from "#base/text/room-name";
 import { floorKey, floorsCalled, type Placed } from "./floor-key.ts";
 
 /** A place as someone wrote it. A floor is either a name such as `2`, or a key such as `Boston/2`. */
@@ -45,7 +45,7 @@ export function filterByPlace<Room extends Placed>(
 export function buildingCalled(name: string, rooms: readonly Placed[]): string | undefined {
   const buildings = buildingsIn(rooms);
   if (buildings.includes(name)) return name;
-  return buildings.find((building) => roomKey(building) === roomKey(name));
+  return buildings.find((building) => roomKey(building) === keyOfTypedName(name));
 }
 
 function buildingsIn(rooms: readonly Placed[]): readonly string[] {
