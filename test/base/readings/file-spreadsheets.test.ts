@@ -20,6 +20,8 @@ test("a file is read in UTF-8, by its byte order mark, or in the encoding that i
     [Buffer.from(`\ufeff${polish.replaceAll(";", "\t")}`, "utf16le"), undefined, "Mała sala"],
     [latin1(sheetOf("Ma\xb3a sala")), "windows-1250", "Mała sala"],
     [latin1(sheetOf("Salão 2")), "windows-1252", "Salão 2"],
+    [latin1(sheetOf("Room\xa0two")), "windows-1252", "Room two"],
+    [latin1(sheetOf("Director\x92s office")), "windows-1252", "Director’s office"],
   ] as const) {
     const { rows, warnings } = await readCsvText("a.csv", file, { encoding });
     const expected = { atMs: Date.UTC(2026, 0, 5, 9), room, kind: "temperature", value: 21.5 };
