@@ -95,6 +95,7 @@ const IMPURE_FILES = [
   "src/office/calendars/feed/start-reader.ts",
   "src/office/calendars/feed/occurrences.ts",
   "src/office/calendars/feed/read-feed.ts",
+  "src/office/calendars/feed/recurrence-rule.ts",
   "src/office/history/storage/file-rows.ts",
   "src/office/history/storage/import-rows.ts",
   "src/office/history/storage/verified-rows.ts",

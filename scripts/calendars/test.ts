@@ -34,7 +34,7 @@ interface ReferenceSpan {
 
 /** The known kinds of difference, with their files. */
 const EXPLANATIONS = {
-  "the reference refuses a rule with a misspelt part, which we ignore": [
+  "the reference refuses a rule with a misspelt part, which makes the room unknown": [
     "bad_rrule_missing_until_event",
   ],
   "an event that ends before its start makes the room unknown; the reference swaps the two": [

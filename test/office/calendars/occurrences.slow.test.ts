@@ -17,5 +17,5 @@ test("an event with a huge interval, many rules or an endless time zone doesn't 
     `DTSTART;TZID=Endless:20260330T100000|${HOUR}|${zone}`,
     AT_NINE,
   ]);
-  assert.deepEqual([bookings.length, skipped], [1, 3]);
+  assert.deepEqual([bookings.length, skipped], [1, 2]);
 });

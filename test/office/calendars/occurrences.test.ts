@@ -153,6 +153,8 @@ test("an event that can't be read makes the days that it names unknown, instead 
   assert.equal(unknownFor("DTSTART:20261345T090000Z"), "27T00-31T00");
   assert.equal(unknownFor("DTSTART:20260320T09|DURATION:P1W"), "27T00-28T12");
   assert.equal(unknownFor(`${old}|RRULE:FREQ=OFTEN`), "27T00-31T00");
+  for (const part of ["BYDY=MO", "BYMONTHDAY=45", "BYMONTHDAY=x", "BYDAY=MO,XX", "UNTIL=soon"])
+    assert.equal(unknownFor(`${old}|RRULE:FREQ=MONTHLY;${part}`), "27T00-31T00", part);
   assert.equal(unknownFor(`${old}|X-MICROSOFT-RRULE:FREQ=YEARLY`), "27T00-31T00");
   assert.equal(unknownFor(`${old}|RRULE:FREQ=OFTEN;UNTIL=20210101`), undefined);
   assert.equal(unknownFor("DTSTART:20200101T09"), undefined);
@@ -172,4 +174,13 @@ test("bookings aren't lost to a missing BEGIN or END line, an equal end date or 
     read([], true, periods).bookings.map(formatSpan).join(" "),
     "27T09-27T10 28T09-28T10",
   );
+});
+
+test("rules with positions, days from the month's end or spaces book the right days", () => {
+  const spansFor = (start: string, rule: string) =>
+    spansOf(`DTSTART:${start}T090000Z|${HOUR}|RRULE:FREQ=${rule}`);
+  assert.equal(spansFor("20260130", "MONTHLY;BYMONTHDAY=28,29,30;BYSETPOS=-1"), "30T09-30T10");
+  assert.equal(spansFor("20260130", "DAILY;BYMONTHDAY=-2"), "30T09-30T10");
+  assert.equal(spansFor("20260102", "WEEKLY;BYDAY=MO,FR;BYSETPOS=-1"), "27T09-27T10");
+  assert.equal(spansFor("20260102", "WEEKLY;BYDAY=FR, SA;COUNT=-1"), "27T09-27T10 28T09-28T10");
 });

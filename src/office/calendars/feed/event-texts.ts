@@ -65,7 +65,8 @@ export const valueIn = (line: string) => line.slice(line.lastIndexOf(":") + 1).t
 /** Returns the lines of an event that we use. Throws if one of its times is invalid. */
 export function checkedLines(event: string): readonly string[] {
   const lines = (event.match(USED_LINES) ?? [])
-    .map((line) => line.trimEnd())
+    // Exchange can write a rule with spaces, as in "BYDAY=MO, TU".
+    .map((line) => (/^RRULE/i.test(line) ? line.replace(/\s/g, "") : line.trimEnd()))
     // Some programs write a property without a value instead of leaving it out.
     .filter((line) => !/^[^:]*:$/.test(line));
 
@@ -79,7 +80,8 @@ export function checkedLines(event: string): readonly string[] {
   return lines.map((line) => line.replace(bareDate, "$&;VALUE=DATE"));
 }
 
-function isTime(text: string): boolean {
+/** Whether a text is a date that exists, with or without a time of day. */
+export function isTime(text: string): boolean {
   const [, year, month, day] = TIME.exec(text) ?? [];
   return new Date(`${year}-${month}-${day}`).getUTCDate() === Number(day);
 }

@@ -15,15 +15,14 @@ import { DAY_MS, type Millis, SECOND_MS, WALL_MS_MAX } from "#base/time/time";
 import { isZone, localDate } from "#base/time/week";
 import { TITLE_BYTES_MAX } from "../../rooms/views.ts";
 import { statusOf } from "./event-status.ts";
-import { checkedLines, componentsIn, eventsIn, LINE_FOLD } from "./event-texts.ts";
+import { checkedLines, componentsIn, eventsIn, LINE_FOLD, valueIn } from "./event-texts.ts";
 import type { Booking, BookingsQuery, UnplacedBookings } from "./messages.ts";
+import { patternIn, STEPS_MAX, startsBetween } from "./recurrence-rule.ts";
 import { OFFSET_MS_MAX, OFFSET_RANGE_MS, possibleSpanOf } from "./unreadable-event.ts";
 
-/** Enough steps to expand a rule that has repeated daily for 80 years, or hourly for three. */
-const STEPS_MAX = 60_000;
-/** A rule's interval is limited because ical.js counts through it day by day. */
+/** The interval of a time zone's rule is limited because ical.js counts through it day by day. */
 const INTERVAL_MAX = 100_000;
-/** The number of rules per event is limited because ical.js can be slow to start a rule. */
+/** The number of rules per event is limited because each of them can take many steps. */
 const RULES_MAX = 4;
 /** How much of the start of a feed is searched for the calendar's name. */
 const HEAD_CHARACTERS = 4_096;
@@ -58,11 +57,11 @@ interface LocalTime {
 type ZoneFinder = (tzid: string) => Zone;
 type CalendarEvent = ReturnType<typeof parseEvent>;
 
-/** How many steps ical.js has taken for the current event or series, including its time zones. */
+/** How many steps ical.js has taken for the time zones of the current event or series. */
 let stepCount = 0;
 
-// Patch the library's iterator to throw when a rule takes too many steps. A single call of `next`
-// can loop forever, so we also count `check_contracting_rules`, which tests each candidate date.
+// Patch ical.js to throw when the rule of a feed's own time zone takes too many steps. A single call
+// of `next` can loop forever, so we also count `check_contracting_rules`, which tests each date.
 for (const name of ["next", "check_contracting_rules"] as const) {
   const step: () => unknown = ICAL.RecurIterator.prototype[name];
   Reflect.set(ICAL.RecurIterator.prototype, name, function (this: { rule: ICAL.Recur }) {
@@ -230,9 +229,13 @@ function parseEvent(text: string, zoneOf: ZoneFinder, calendarName: string | und
   const [end] = readTimes("dtend");
   // An event that changes one occurrence of a series names that occurrence's original start.
   const [replaces] = readTimes("recurrence-id");
-  const rules = event
-    .getAllProperties("rrule")
-    .map((property) => property.getFirstValue() as ICAL.Recur);
+  const rules = lines
+    .filter((line) => /^RRULE/i.test(line))
+    .map((line) => ({
+      pattern: patternIn(line),
+      // This also checks that the rule's numbers are in range.
+      until: ICAL.Recur.fromString(valueIn(line)).until,
+    }));
   // Two starts mean that two events have run together. Microsoft only uses its own rule for
   // calendars other than the Gregorian one.
   const hasForeignRule = rules.length === 0 && /^X-MICROSOFT-RRULE[:;]/im.test(text);
@@ -354,28 +357,13 @@ function isAmong(times: readonly LocalTime[], start: LocalTime): boolean {
  */
 function listStarts({ start, rules, added }: CalendarEvent, fromMs: Millis, toMs: Millis) {
   const starts = [start, ...added].filter((time) => time.localMs + (time.lengthMs ?? 0) >= fromMs);
-  for (const rule of rules) {
-    // We apply COUNT and UNTIL ourselves, because ical.js counts some occurrences twice and doesn't
-    // know the time zone for UNTIL.
-    const { until, count } = rule;
+  for (const { pattern, until } of rules) {
     const restOfDayMs = until?.isDate ? DAY_MS - 1 : 0;
     const untilMs = until ? localMsOf(until) + restOfDayMs : Infinity;
     if (untilMs + DAY_MS < fromMs) continue;
 
-    Object.assign(rule, { until: null, count: null });
-    const iterator = rule.iterator(timeAt(start.localMs));
-    const matches = iterator.check_contracting_rules.bind(iterator);
-    let occurrenceCount = 0;
-    // Pretend that any date after the span matches, which ends the search. Otherwise, ical.js would
-    // search forever for a day that doesn't exist, such as 30 February.
-    iterator.check_contracting_rules = () => localMsOf(iterator.last) > toMs || matches();
-
-    for (let next = iterator.next(); next && localMsOf(next) <= toMs; next = iterator.next()) {
-      const occurrence = { ...start, localMs: localMsOf(next) };
-      if (occurrenceCount === count) break;
-      occurrenceCount += 1;
-      if (occurrence.localMs < fromMs) continue;
-
+    for (const localMs of startsBetween(pattern, start.localMs, fromMs, toMs)) {
+      const occurrence = { ...start, localMs };
       const startMs = until?.zone?.tzid === "UTC" ? utcOf(occurrence) : occurrence.localMs;
       if (startMs > untilMs) break;
       starts.push(occurrence);
