@@ -10,12 +10,17 @@ export const METRICS_TYPE = Registry.PROMETHEUS_CONTENT_TYPE;
 
 /**
  * The default metrics that we remove. promtool rejects gauges that end in `_total`, and statistics
- * about event loop lag would need a timer that wakes an idle Pi 100 times a second.
+ * about the event loop would need timers that wake an idle Pi many times a second.
  */
-const OMITTED_METRICS = /^nodejs_(?:active_\w+_total|eventloop_lag_\w+_seconds)$/;
+const OMITTED_METRICS =
+  /^nodejs_(?:active_\w+_total|eventloop_(?:lag_\w+_seconds|utilization_\w+))$/;
 
 const processRegistry = new Registry();
-collectDefaultMetrics({ register: processRegistry, eventLoopMonitoringPrecision: MINUTE_MS });
+collectDefaultMetrics({
+  register: processRegistry,
+  eventLoopMonitoringPrecision: MINUTE_MS,
+  eventLoopUtilizationTimeout: MINUTE_MS,
+});
 for (const { name } of processRegistry.getMetricsAsArray()) {
   if (OMITTED_METRICS.test(name)) processRegistry.removeSingleMetric(name);
 }
