@@ -14,9 +14,9 @@ import * as fc from "fast-check";
 import { SECOND_MS } from "#base/time/time";
 import { FEATURES } from "#daemon/features";
 import type { Feature } from "#feature/feature";
-import { accessFeature } from "#office/access/feature";
 import type { TokenDocument } from "#office/access/schemas";
 import { calendarTable } from "#office/calendars/tables";
+import { certificateFeature } from "#office/certificate/feature";
 import { targetChange } from "#office/rooms/changes";
 import { membersFeature } from "#trust/members/feature";
 import {
@@ -35,7 +35,7 @@ const REMOVALS_MAX = 3;
 
 /** The later features would only cost time. Without `calendars`, no Pi fetches the addresses. */
 const NEEDED_FEATURES = [
-  ...FEATURES.slice(0, FEATURES.indexOf(accessFeature) + 1).filter(
+  ...FEATURES.slice(0, FEATURES.indexOf(certificateFeature) + 1).filter(
     ({ tag }) => tag !== "Calendars",
   ),
   membersFeature,
