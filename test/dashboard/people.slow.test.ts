@@ -157,12 +157,14 @@ test("a name can be typed as a phone types it, and the page recognises the same 
     return page;
   };
 
-  const sean = await enterName(privateMacOf(2), "Seán\u00a0O’Brien ");
+  const sean = await enterName(macOf(2), "Seán\u00a0O’Brien ");
   await button(sean, "Register").click();
   await tableRow(sean, "Seán O'Brien").waitFor();
   await screenshot(sean, "typed-name");
+  // `browseAs` applies to all pages, so this one must not stay open with the next address.
+  await sean.close();
 
-  const chloe = await enterName(privateMacOf(3), "Chloe");
+  const chloe = await enterName(macOf(3), "Chloe");
   await chloe.getByLabel("Code").fill("00000000");
   await screenshot(chloe, "known-name");
   await button(chloe, "Register").click();
