@@ -175,7 +175,10 @@ function rejectUnclear(items: readonly Parsed[], lines: readonly Line[]): readon
 
 /** Reads an item of a JSON report, which may have been copied from a router with all its fields. */
 function parseObject({ mac, ip, name, ...others }: Exclude<SentSighting, string>): Result<Entry> {
-  const fields = Object.entries(others).filter(([, value]) => !(value instanceof Object));
+  // A nested object describes something else, such as a radio. A state can be in a list, though.
+  const fields = Object.entries(others).filter(
+    ([, value]) => ![value].flat().some((item) => item instanceof Object),
+  );
   const state = readLabelledState(JSON.stringify(Object.fromEntries(fields)));
   return addState(validateHost(mac, ip, name), state);
 }

@@ -32,11 +32,16 @@ const ABSENT_VALUES = ABSENT_WORDS.union(MANUAL_ENTRY_WORDS)
 /** Labels whose value is a state, such as "status" and "connectionState". */
 const STATE_LABEL =
   "(?:(?:connection|link|host|device|client|lease|online)_?)?(?:state|status)|estado|zustand";
-/** Labels whose value is yes or no, such as "active" and "is_online". */
-const QUESTION_LABEL = "(?:is_?|new)?(?:active|online|connected|complete|reachable|present|alive)";
+/**
+ * Labels whose value is yes or no, such as "active" and "is_online". Those in other languages keep
+ * a list with answers such as "nein" from being mistaken for a list without states.
+ */
+const QUESTION_LABEL =
+  "(?:is_?|new)?(?:active|online|connected|complete|reachable|present|alive|" +
+  "aktiv|verbunden|ac?tivo|attivo|actif|actief|conectado|ligado)";
 const QUESTION = new RegExp(`^${QUESTION_LABEL}\\??$`, "i");
-/** Matches what follows a label in `a=b`, `"a": "b"`, `<a>b` and `a..... b`, and captures `b`. */
-const VALUE = `["']? *(?:[:=>]|\\.{2,})[ \\t"']*([^\\s"',;<}]*)`;
+/** Captures the `b` after the label in `a=b`, `"a": "b"`, `"a": ["b"]`, `<a>b` and `a..... b`. */
+const VALUE = `["']? *(?:[:=>]|\\.{2,})(?: ?\\[\\s*)?[ \\t"']*([^\\s"',;<}]*)`;
 const LABELLED_STATE = new RegExp(`\\b(?:${STATE_LABEL})${VALUE}|\\bbinding state (\\w+)`, "i");
 const LABELLED_ANSWER = new RegExp(`(?<![\\w/])${QUESTION_LABEL}${VALUE}`, "gi");
 /** Captures "down" in `state down`. It also matches the manufacturer "Solid State Logic". */

@@ -127,6 +127,10 @@ const LABELLED_LAYOUTS: readonly Layout[] = [
   (hosts) => prettyJson(Object.fromEntries(hosts.map(([mac, state]) => [mac, { state }]))),
   (hosts) => hosts.map(([mac, status]) => ({ mac, status })),
   (hosts) => hosts.map(([mac, active]) => ({ mac, active })),
+  // `ip -json neigh` prints each state in a list.
+  table([], (lladdr, state) => JSON.stringify({ lladdr, state: [state] })),
+  (hosts) => prettyJson(hosts.map(([lladdr, state]) => ({ lladdr, state: [state] }))),
+  (hosts) => hosts.map(([mac, state]) => ({ mac, state: [state] })),
 ];
 const UNLABELLED_LAYOUTS: readonly Layout[] = [
   table([], (mac, is) => fritzRow("1", IP, "phone", mac, is)),
@@ -154,6 +158,9 @@ test("a list without a state that we understand is refused, so that nobody is in
   const lists = [
     ...LABELLED_LAYOUTS.map((layout) => layout([[MAC, "verbunden"]])),
     ["MAC,Status", `${MAC},WLAN`, `${ABSENT_MAC},offline`],
+    ["Name;MAC-Adresse;Aktiv", `Anna;${MAC};ja`, `Bo;${ABSENT_MAC};nein`],
+    ["Nome,MAC,Ativo", `Ana,${MAC},sim`, `Rui,${ABSENT_MAC},não`],
+    [{ mac: MAC, conectado: "sí" }],
     [`${MAC},${IP},false`],
     prettyJson([{ mac: MAC, radio: { band: 5 }, active: false }]),
     [
