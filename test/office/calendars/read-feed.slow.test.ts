@@ -107,6 +107,11 @@ test("a feed is decompressed and decoded as its server says, and is never garble
     await titleOf(latin1, { "content-type": "text/calendar; charset=ISO-8859-1" }),
     "Büro",
   );
+  // Some servers name a character set that only exists in their database.
+  assert.equal(
+    await titleOf(Buffer.from(feed), { "content-type": "text/calendar; charset=utf8mb4" }),
+    "Büro",
+  );
   assert.equal(await titleOf(Buffer.from(`\ufeff${feed}`, "utf16le")), "Büro");
   assert.equal(await titleOf(Buffer.from(titled("B\xc3\r\n \xbcro"), "latin1")), "Büro");
 

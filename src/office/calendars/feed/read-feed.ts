@@ -2,14 +2,13 @@
 // standard input, and writes a `ReaderAnswer` to standard output. `start-reader.ts` starts it.
 
 import { json } from "node:stream/consumers";
-import { MIMEType } from "node:util";
 import { Agent, buildConnector, request as get, interceptors } from "undici";
 import { loginHeader, reasonOf } from "#base/http-request";
 import { createDispatcher } from "#base/network/dispatcher";
 import { allowDistantServers } from "#base/network/distant-servers";
 import { ProxyFailure } from "#base/network/proxy";
-import { err, ok, tryOrUndefined } from "#base/result";
-import { decodeText } from "#base/text/decode-text";
+import { err, ok } from "#base/result";
+import { decodeText, encodingOfContentType } from "#base/text/decode-text";
 import { SECOND_MS } from "#base/time/time";
 import { BOOKINGS_MAX } from "../../rooms/views.ts";
 import type { FeedRequest, ReaderAnswer } from "./messages.ts";
@@ -72,8 +71,7 @@ async function read(url: URL, redirects = 0): Promise<ReaderAnswer> {
   }
 
   const [contentType = ""] = [responseHeaders["content-type"]].flat();
-  const charset = tryOrUndefined(() => new MIMEType(contentType))?.params.get("charset");
-  const encoding = charset || "UTF-8";
+  const encoding = encodingOfContentType(contentType) ?? "UTF-8";
   const feed = decodeText(Buffer.from(bytes.replace(FOLD_IN_CHARACTER, ""), "latin1"), encoding);
 
   // Check these first, because a picture or half a download isn't a matter of the character set.
