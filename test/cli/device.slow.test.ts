@@ -59,7 +59,7 @@ function importSettings(text: string, options = "", env: object = {}): Promise<E
 }
 
 test("a sensor on another Pi can be added, moved, calibrated, configured, renamed and removed", async () => {
-  const added = await output("devices add push --name Window --pi lab-pi --room Küche");
+  const added = await output("devices add push --name Window\u00a0 --pi lab-pi --room Küche");
   const windowId = await idOf("window");
   assert.match(windowId, /^window-\w{4}$/);
   assert.equal(
