@@ -79,7 +79,7 @@ export const nodeBody = v.pipe(
   v.strictObject({
     name: optionalField(
       v.nullable(piNameOfRequest),
-      'The name of the Pi, where "Lab Pi" becomes `lab-pi`.',
+      'The new name, where "Lab Pi" becomes `lab-pi`.',
     ),
     room: optionalField(
       v.nullable(roomOfRequest),

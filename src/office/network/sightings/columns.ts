@@ -16,6 +16,8 @@ export const HEADING = /(?:^|[^a-z])(?:mac|addr|address|macaddr(?:ess)?|hwaddr)(
 /** Matches a line such as `"mac": null`, which has a heading's words but belongs to an entry. */
 const LABELLED_LINE = /=|":|^\s*</;
 const DELIMITERS = ["\t", "|", ";", ","];
+/** Matches the end of a name such as "Galaxy Watch Active". */
+const NAME_OF_WORDS = / \p{Lu}\S* \p{Lu}\p{Ll}+$/u;
 /** A column with more different values than this holds names, even if one of them is "online". */
 const STATES_MAX = 3;
 
@@ -87,11 +89,10 @@ function findCells({ 0: name, index, input: heading }: RegExpExecArray, row: str
  * returns the rows of the same shape that have something else in that place, or nothing.
  */
 function findUnmarked(rows: readonly Line[]): readonly Line[] {
-  const marked = rows
-    .map(({ text }) => splitFields(text))
-    .find((row) => row.some(isWordForPresence));
-  if (marked === undefined) return [];
+  const markedRow = rows.find(({ text }) => splitFields(text).some(isWordForPresence));
+  if (markedRow === undefined) return [];
 
+  const marked = splitFields(markedRow.text);
   const column = marked.findIndex(isWordForPresence);
   const unmarked = rows
     .filter(({ text }) => !hasWordForPresence(text))
@@ -100,7 +101,12 @@ function findUnmarked(rows: readonly Line[]): readonly Line[] {
   const values = unmarked.map(({ fields }) =>
     fields.length < marked.length ? "" : fields[column],
   );
-  return new Set(values).size > STATES_MAX ? [] : unmarked.map(({ line }) => line);
+  if (new Set(values).size > STATES_MAX) return [];
+
+  // Such a word belongs to a name, unless another row has a word for absence in the same place.
+  const mayBeName = NAME_OF_WORDS.test(markedRow.text) && column === marked.length - 1;
+  const hasAbsent = values.some((value = "") => readState("state", value) === "absent");
+  return mayBeName && !hasAbsent ? [] : unmarked.map(({ line }) => line);
 }
 
 /** Splits a row into its cells, or into words if only single spaces separate them. */

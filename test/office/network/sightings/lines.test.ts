@@ -296,3 +296,12 @@ test("a report with a flood of empty lines is refused", () => {
   assert.ok(!parsed.ok);
   assert.match(parsed.error, /too many lines/);
 });
+
+test("the last word of a name isn't a state, unless another row has one in its place", () => {
+  const readWith = (other: string) =>
+    read([`${MAC} ${IP} Watch Active`, `${ABSENT_MAC} 10.0.0.9 ${other}`]).listed.length;
+
+  assert.equal(readWith("Printer"), 2);
+  assert.equal(readWith("Office Printer"), 2);
+  assert.equal(readWith("Printer -"), 1);
+});
