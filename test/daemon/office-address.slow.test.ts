@@ -297,6 +297,8 @@ test("without the first Pi, an administrator can manage the office through any o
   for (const pi of remaining) {
     const tab = await office.openThrough(pi);
     const { page } = tab;
+    const refused: string[] = [];
+    page.on("response", (reply) => reply.status() === 429 && refused.push(reply.url()));
     await tab.signIn();
     const added = await office.addPi(await tab.makeJoinCode());
     await page.getByText(`pi-${added.number} has joined`).waitFor();
@@ -318,6 +320,7 @@ test("without the first Pi, an administrator can manage the office through any o
     );
     await screenshot(page, `through-pi-${pi.number}`);
     assert.equal(await tab.servingPi(), pi);
+    assert.deepEqual(refused, [], "one dashboard stays within the limit for requests");
     await page.close();
     unwanted = added;
   }

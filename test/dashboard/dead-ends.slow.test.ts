@@ -6,7 +6,8 @@ import test from "node:test";
 import { LANGUAGE_CODES, LANGUAGE_TAGS } from "#base/language/languages";
 import { textsIn } from "#base/language/translate";
 import { AS_ADMINISTRATOR } from "../support/api-harness.ts";
-import { chooseAction, PHONE, screenshot, skip, waitForText } from "./chromium.ts";
+import { until } from "../support/until.ts";
+import { chooseAction, PHONE, screenshot, skip, WALL, waitForText } from "./chromium.ts";
 import { routeKinds } from "./layout/tour.ts";
 import { serveDashboard, serveKitchen, startOffice } from "./served-office.ts";
 import { browser } from "./shared-browser.ts";
@@ -46,15 +47,16 @@ for (const language of LANGUAGE_CODES) {
       [textsIn(language, "devices")("addDevice"), "#/devices/new"],
       [textsIn(language, "access")("titles.audit-log"), "#/access/audit-log"],
     ] as const;
-    for (const [name, path] of pages) await search(name, path);
 
-    // The manual is in English, so its words work in every language.
+    // The manual is in English, so its words work in every language. This asks the Pi, and so comes
+    // first: the requests of History and the report never end while its virtual time stands still.
     await page.setViewportSize({ ...PHONE, height: 500 });
     await search("backup", "#/pis?part=backups");
-    await page.waitForFunction(
-      `document.getElementById("backups-title")?.getBoundingClientRect().bottom < innerHeight`,
-    );
+    const bottom = `document.getElementById("backups-title")?.getBoundingClientRect().bottom`;
+    await until("the backups are in view", () => page.evaluate<boolean>(`${bottom} < innerHeight`));
+    await page.setViewportSize(WALL);
 
+    for (const [name, path] of pages) await search(name, path);
     await search(t("showWall"), "/wall");
     await page.locator("main.wall").waitFor();
     views.add("wall");

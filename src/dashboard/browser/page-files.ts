@@ -2,6 +2,12 @@
 
 import { Shared } from "./shared.ts";
 
+/**
+ * Over HTTPS, each file needs new handshakes, which count towards the Pi's limit for requests.
+ * Without a pause, the files would use up that limit, and the user's own requests would fail.
+ */
+const ENCRYPTED_PAUSE_MS = 200;
+
 /** Whether a file has failed to load. Only a reload reliably makes the browser try it again. */
 export const isFileMissing = new Shared(false);
 window.addEventListener("vite:preloadError", () => isFileMissing.set(true));
@@ -18,5 +24,7 @@ export async function cacheFiles(paths: readonly string[]): Promise<void> {
     const reply = await fetch(path);
     if (!reply.ok) throw new Error(`${path} answers ${reply.status}`);
     await reply.blob();
+    if (location.protocol === "https:")
+      await new Promise((resolve) => setTimeout(resolve, ENCRYPTED_PAUSE_MS));
   }
 }

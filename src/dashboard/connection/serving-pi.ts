@@ -23,7 +23,7 @@ const KEEP_FILES_AFTER_MS = 1_000;
 /** The origin of the serving Pi. Empty if it is the page's own origin. */
 let servingOrigin = "";
 let requests = new AbortController();
-let hasCachedPageFiles = false;
+let pageFiles: "missing" | "loading" | "cached" = "missing";
 /** For every origin that a Pi has ever had, whether the latest data shows an online Pi there. */
 const onlineOrigins = new Map<string, boolean>();
 const offices = new Map<string, { askedMs: number; office: Promise<string | undefined> }>();
@@ -158,10 +158,16 @@ function originOf({ api }: NodeDocument): string | undefined {
 /** Caches the files that are loaded on demand, so that all views still open after a failover. */
 export function keepPageFiles(): void {
   const fetchAll = async () => {
-    if (hasCachedPageFiles) return;
-    await cacheFiles(await listPageFiles());
-    hasCachedPageFiles = true;
+    if (pageFiles !== "missing") return;
+
+    pageFiles = "loading";
+    try {
+      await cacheFiles(await listPageFiles());
+      pageFiles = "cached";
+    } catch {
+      // The next connection tries again.
+      pageFiles = "missing";
+    }
   };
-  // After a failure, the next connection tries again.
-  setTimeout(() => fetchAll().catch(() => {}), KEEP_FILES_AFTER_MS);
+  setTimeout(fetchAll, KEEP_FILES_AFTER_MS);
 }
