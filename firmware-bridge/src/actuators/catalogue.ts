@@ -27,7 +27,7 @@ import { type DiscoveryRules, macDigits } from "../discoverable.ts";
 import type { MqttPlugDriver } from "../mqtt/last-will.ts";
 import { discoverableEntity, entitySettings } from "../mqtt/settings.ts";
 import { chip, type OutputOf, pin } from "../sensors/platform.ts";
-import { discoveredInLan, lanSettings, shellyAddress } from "../wifi/platforms.ts";
+import { discoveredInLan, lanSettings } from "../wifi/platforms.ts";
 import type { ActuatorDeps, ActuatorDriver, ValveDriver } from "./driver.ts";
 import { nameCommands, namePlug, nameUrls } from "./hardware.ts";
 
@@ -293,7 +293,7 @@ export const ACTUATOR_PLATFORMS = {
     description: "A Shelly plug or relay.",
     failSafe: { type: "timer" },
     isInNetwork: true,
-    settings: { ...plugSettings, address: shellyAddress },
+    settings: plugSettings,
     hardware: namePlug,
     discoverable: {
       settings: { ...discoveredInLan, kind: v.literal("switch"), channel: v.optional(v.number()) },

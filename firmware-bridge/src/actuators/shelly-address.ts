@@ -1,17 +1,22 @@
-// A Shelly's address setting, which people often copy from their browser's address bar.
+// A Shelly's address setting, which is a host with an optional port. Port 443 means HTTPS.
 
-/** A host with an optional port, or the URL of the device's web page. */
-export const SHELLY_ADDRESS =
-  /^(?:https?:\/\/)?(?:\[[0-9a-fA-F:.]+\]|[\w.-]+)(?::\d{1,5})?(?:\/(?:#[\w/-]{0,40})?)?$/;
+const HTTPS_PORT = /:443$/;
+/** The URL of a device's web page, which people copy from their browser's address bar. */
+const COPIED_URL = /^(https?):\/\/([^/]+)(?:\/(?:#.*)?)?$/;
 
-/** Returns only the host and the port, so that all spellings of an address are equal. */
-export function bareAddress(address: string): string {
-  return address.replace(/^https?:\/\//, "").replace(/\/.*/, "");
+/** Turns a copied URL into an address, and leaves any other text as it is. */
+export function tidyAddress(typed: string): string {
+  const [, scheme, host] = COPIED_URL.exec(typed.trim()) ?? [];
+  if (host === undefined) return typed;
+  return scheme === "https" && !/:\d+$/.test(host) ? `${host}:443` : host;
 }
 
-/** Returns where to send the first request. An address from mDNS has no scheme, only a port. */
+/** Leaves out the port for HTTPS, so that both addresses of a device are equal. */
+export function bareAddress(address: string): string {
+  return address.replace(HTTPS_PORT, "");
+}
+
+/** Returns where to send the first request. */
 export function originOf(address: string): string {
-  const host = bareAddress(address);
-  const usesHttps = address.startsWith("https://") || host.endsWith(":443");
-  return `${usesHttps ? "https" : "http"}://${host}`;
+  return `${HTTPS_PORT.test(address) ? "https" : "http"}://${address}`;
 }

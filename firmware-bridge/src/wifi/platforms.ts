@@ -5,12 +5,10 @@ import * as v from "valibot";
 import { parseMac } from "#base/mac";
 import { suchAs } from "#base/settings/mistake";
 import { withDefault } from "#base/settings/schema-values";
-import { SHELLY_ADDRESS } from "../actuators/shelly-address.ts";
 import { discoveredMac, lanAddress, macDigits } from "../discoverable.ts";
 import { channels, mountedOn, platform } from "../sensors/platform.ts";
 
 const ADDRESS_ERROR = suchAs("a host name or address without http://,", "192.168.1.50");
-const SHELLY_ADDRESS_ERROR = suchAs("a host name or address", "192.168.1.50");
 const MAC_ERROR = suchAs("a MAC address", "a8:03:2a:be:54:dc");
 
 export const lanSettings = {
@@ -30,16 +28,6 @@ export const lanSettings = {
     v.examples(["a8:03:2a:be:54:dc"]),
   ),
 };
-
-export const shellyAddress = v.pipe(
-  v.string(SHELLY_ADDRESS_ERROR),
-  v.regex(SHELLY_ADDRESS, SHELLY_ADDRESS_ERROR),
-  v.description(
-    "The device's IP address or host name, with or without `http://` or `https://`. If its IP " +
-      "address changes, the Pis find the new address automatically.",
-  ),
-  v.examples(["192.168.1.50"]),
-);
 
 /** The settings of a discovered Wi-Fi device, whose address must be on a private network. */
 export const discoveredInLan = { mac: discoveredMac, address: lanAddress };
@@ -61,7 +49,6 @@ export const WIFI_SENSORS = {
     reach: "network",
     settings: {
       ...lanSettings,
-      address: shellyAddress,
       username: withDefault(v.string(), "admin", "The username, if the device requires a login."),
       channels,
     },

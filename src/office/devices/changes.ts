@@ -7,7 +7,7 @@ import { parseDevice } from "#firmware-bridge/catalogue";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { type Device, isDeletedDevice, officeDevices } from "./devices.ts";
 import type { DeviceSettings } from "./schemas.ts";
-import { withTidyName } from "./shared/device-kinds.ts";
+import { tidySettings } from "./shared/device-kinds.ts";
 import { toStoredSettings } from "./stored-settings.ts";
 import { deviceTable, passwordTable } from "./tables.ts";
 
@@ -29,7 +29,7 @@ export function enteredDeviceChanges(
   entered: DeviceSettings,
   enteredPassword: string | null | undefined,
 ): Change[] {
-  const settings: Record<string, unknown> = { ...withTidyName(entered) };
+  const settings: Record<string, unknown> = { ...tidySettings(entered) };
   let password = enteredPassword;
   for (const [name, value] of Object.entries(entered)) {
     const login = name.endsWith("_url") ? takePassword(String(value)) : undefined;

@@ -2,7 +2,6 @@
 // because the host is one of the office's devices.
 
 import { parseMac } from "#base/mac";
-import { bareAddress } from "#firmware-bridge/actuators/shelly-address";
 import { compareTexts } from "#mesh/protocol/crdt/lattice";
 import { ofTables } from "#mesh/tables/cached";
 import { DEVICE_SOURCES, officeDevices } from "../devices/devices.ts";
@@ -29,8 +28,7 @@ export const deviceNames = ofTables(DEVICE_SOURCES, (replica): ReadonlyMap<strin
     const mac = "mac" in config ? parseMac(config.mac ?? "") : undefined;
 
     // Remove the port from an address such as `192.168.1.20:8080`.
-    const address =
-      "address" in config ? bareAddress(`${config.address}`).replace(/:\d+$/, "") : undefined;
+    const address = "address" in config ? `${config.address}`.replace(/:\d+$/, "") : undefined;
     const key = mac ?? address;
     if (key !== undefined && !names.has(key)) names.set(key, name);
   }

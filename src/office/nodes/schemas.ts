@@ -1,13 +1,7 @@
 // The request and response schemas of the API for Pis and for the mesh.
 
 import * as v from "valibot";
-import { NAME_LENGTH_MAX } from "#base/readings/reading";
-import {
-  canNamePi,
-  keyOfTypedName,
-  ROOM_NAME_LENGTH_MAX,
-  ROOM_NAME_PATTERN,
-} from "#base/text/room-name";
+import { canNamePi, keyOfTypedName, ROOM_NAME_LENGTH_MAX } from "#base/text/room-name";
 import {
   described,
   list,
@@ -70,7 +64,6 @@ export function nodeDocument(node: NodeView): NodeDocument {
 const NAME_RULE = `A name must contain a letter or digit, and can have up to ${ROOM_NAME_LENGTH_MAX} characters.`;
 const piNameOfRequest = v.pipe(
   v.string(NAME_RULE),
-  v.metadata({ pattern: ROOM_NAME_PATTERN.source, maxLength: NAME_LENGTH_MAX }),
   v.check(canNamePi, NAME_RULE),
   v.transform(keyOfTypedName),
 );

@@ -43,9 +43,7 @@ test("a Shelly that closes each connection has its TLS session resumed", async (
 });
 
 test("a command reaches a Shelly that has dropped its idle connection", async (context) => {
-  const { plug, served, https } = await setUp(context);
-  const address = `https://127.0.0.1:${served.httpsPort}`;
-  const driver = driverFor("shelly-plus", { address, password: "secret" });
+  const { plug, driver, https } = await setUp(context);
   await driver.switch("on", MINUTE_MS);
 
   https.closeAllConnections();

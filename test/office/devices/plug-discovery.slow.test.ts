@@ -105,6 +105,8 @@ test("new and older Shellys are found, added, switched and released", { skip }, 
   run("add", "shelly", "address=https://10.77.0.61/#/", "kind=light", "--name", "Typed");
   const listIds = () => Object.keys(pi.get<object>("/v1/device-settings") ?? {});
   const typed = listIds().find((id) => id.startsWith("typed")) ?? assert.fail();
+  // It is stored in a form that version 0.9.0 accepts too.
+  assert.match(JSON.stringify(pi.get("/v1/device-settings")), /"10\.77\.0\.61:443"/);
   pi.send("PATCH", `/v1/devices/${typed}`, { password: "secret" });
   await until("none is new any more", () => listFound().length === 0);
 
