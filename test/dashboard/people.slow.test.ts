@@ -72,8 +72,11 @@ test("a phone can be registered, keeps its name when its MAC address changes, an
   await page.locator(".whos-in").getByText("Ana").waitFor();
   assert.equal(await offer.count(), 0);
 
+  // The open page could restore the name itself, and a reload would then lose its message.
+  const home = page.url();
+  await page.goto("about:blank");
   browseAs(privateMacOf(2));
-  await page.reload();
+  await page.goto(home);
   await page.getByText("Your phone has a new address. You are still registered as Ana.").waitFor();
   assert.deepEqual(registered().sort(), [
     [privateMacOf(1), "Ana"],

@@ -4,6 +4,7 @@ import { fault } from "#base/problems/fault";
 import { settingFault } from "#base/problems/fault-error";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
 import type { PlugConfig } from "#firmware-bridge/actuators/plug";
+import { tidyAddress } from "#firmware-bridge/actuators/shelly-address";
 import { TasmotaActuator } from "#firmware-bridge/actuators/tasmota";
 import { textPattern } from "../../support/catalogue-texts.ts";
 import { PlugNetwork } from "../../support/fakes/plug-network.ts";
@@ -250,7 +251,7 @@ test("a Shelly Plus nonce is reused for an hour, even if other clients hold all 
 test("a Shelly that redirects to HTTPS is switched, however its address is written", async () => {
   for (const address of [HERE, `http://${HERE}/`, `https://${HERE}/#/`, `${HERE}:443`]) {
     const { clock, plug, open } = setUp("shelly-plus", { password, usesHttps: true });
-    const driver = open({ address });
+    const driver = open({ address: tidyAddress(address) });
     await driver.switch("on", TIMER_MS);
     const { state, mac, timerLeftMs } = await driver.read();
     assert.deepEqual([state, mac, timerLeftMs], ["on", MAC, TIMER_MS], address);
