@@ -46,7 +46,7 @@ interface Props {
   /** The comfort temperature in °C. In eco or standby, the first press towards it jumps there. */
   readonly comfort?: number | undefined;
   /**
-   * What undoing a recent change would restore. If this is undefined, no undo button is shown.
+   * The target that Undo restores. If this is undefined, no undo button is shown.
    */
   readonly undo?: TargetChoice | undefined;
   /** The `action` of the room's thermostat, such as "heating". */

@@ -35,7 +35,7 @@ interface Way {
 const ON_OFF = { payload_on: true, payload_off: false };
 const MAC = addressOf(1);
 
-/** What a Zigbee sensor of each kind announces, and what a Bluetooth sensor sends. */
+/** The Zigbee announcement and the Bluetooth data for each kind of sensor. */
 const WIRELESS = {
   temperature: {
     model: ZIGBEE_MODELS.thermometer,

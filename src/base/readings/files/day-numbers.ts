@@ -31,7 +31,7 @@ export function createDayNumberRewriter(
   const dayColumns = findColumns(undated, DAY_NUMBER, (heading, cells) => {
     if (cells.length <= datedCount) return false;
     if (isChosen(heading) || NAMES_DATE.test(heading)) return true;
-    // Whole numbers under "Time" are more likely to be the seconds since a logger started.
+    // A "Time" column needs fractions, because loggers write their seconds as whole numbers.
     return NAMES_TIME.test(heading) && cells.some((cell) => /[.,]/.test(cell));
   });
   if (dayColumns.length === 0) return (row) => row;

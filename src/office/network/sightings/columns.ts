@@ -80,7 +80,8 @@ function findCells({ 0: name, index, input: heading }: RegExpExecArray, row: str
   const words = [...row.matchAll(/[^\s|]+/g)];
   const below = words.find((word) => word.index < end && word.index + word[0].length > index);
   const last = end === heading.length ? words.at(-1) : undefined;
-  const [counted] = [/\s{2,}/, /\s+/].flatMap((gap) => cellBy((text) => text.trim().split(gap)));
+  const cellByGap = (gap: RegExp) => cellBy((text) => text.trim().split(gap));
+  const counted = cellByGap(/\s{2,}/)[0] ?? cellByGap(/\s+/)[0];
   return [counted, below?.[0], last?.[0]].filter((cell) => cell !== undefined);
 }
 
