@@ -18,6 +18,8 @@ const LABELLED_LINE = /=|":|^\s*</;
 const DELIMITERS = ["\t", "|", ";", ","];
 /** Matches the end of a name such as "Galaxy Watch Active". */
 const NAME_OF_WORDS = / \p{Lu}\S* \p{Lu}\p{Ll}+$/u;
+/** Matches the end of `3c:22:fb:01:02:03,10.0.0.7,0`, but not of a name such as "Printer 2". */
+const ONLY_DIGIT_AFTER_ADDRESS = /^(?:[\da-f.:"-]{7,}[\s,;]+)+"?\d"?$/i;
 /** A column with more different values than this holds names, even if one of them is "online". */
 const STATES_MAX = 3;
 
@@ -40,18 +42,22 @@ export function readStateColumn(lines: readonly Line[], legend: Legend): Readonl
     if (state && (heading?.text !== "" || state !== "unclear")) states.set(line, state);
     else others.push(line);
 
-    // Without a heading, we can't tell which question a final "no" answers.
-    if (!heading && isNegative(splitFields(line.text).at(-1) ?? "")) states.set(line, "unclear");
+    // Without a heading, we can't tell which question a final "no" or digit answers.
+    if (!heading && isShortAnswer(line.text)) states.set(line, "unclear");
   }
 
   for (const line of findUnmarked(others)) states.set(line, "unclear");
   return states;
 }
 
-function isHeading({ printed, macs }: Line): boolean {
+export function isHeading({ printed, macs }: Line): boolean {
   if (macs.length > 0 || !HEADING.test(printed) || LABELLED_LINE.test(printed)) return false;
   // A title such as "Status of the MAC table:" ends with a colon.
   return !printed.endsWith(":") && findIp(printed) === undefined;
+}
+
+function isShortAnswer(row: string): boolean {
+  return isNegative(splitFields(row).at(-1) ?? "") || ONLY_DIGIT_AFTER_ADDRESS.test(row);
 }
 
 /** Reads a row's state. `label` is the column's name, as it was found in the heading. */
@@ -64,7 +70,10 @@ function readCell(label: RegExpExecArray, row: string, legend: Legend): State {
  * Returns the texts that may be a row's cell, with the most likely first. In a table that is aligned
  * with spaces, an empty cell changes the number of cells, and a long name shifts their positions.
  */
-function findCells({ 0: name, index, input: heading }: RegExpExecArray, row: string): string[] {
+export function findCells(
+  { 0: name, index, input: heading }: RegExpExecArray,
+  row: string,
+): string[] {
   const end = index + name.length;
   const cellBy = (split: (text: string) => readonly string[]) => {
     const cells = split(row);
@@ -111,7 +120,7 @@ function findUnmarked(rows: readonly Line[]): readonly Line[] {
 }
 
 /** Splits a row into its cells, or into words if only single spaces separate them. */
-function splitFields(row: string): readonly string[] {
+export function splitFields(row: string): readonly string[] {
   const cells = row
     .split(/\s{2,}|[\t,;|]/)
     .map(unquote)

@@ -77,6 +77,7 @@ export function needsLegend({ text, macs }: Line): boolean {
 
 /** The details of one host, collected from a block of lines. */
 export interface Block {
+  readonly text: string;
   readonly ip: string | undefined;
   readonly state: State | undefined;
 }
@@ -94,7 +95,7 @@ export function findBlocks(lines: readonly Line[]): ReadonlyMap<Line, Block> {
     if (!isOneHost || !isLabelled) continue;
 
     const text = block.map((line) => line.text).join("\n");
-    const found = { ip: findIp(text), state: readLabelledState(text) };
+    const found = { text, ip: findIp(text), state: readLabelledState(text) };
     for (const line of withMac) blocks.set(line, found);
   }
   return blocks;

@@ -15,7 +15,7 @@ import { parseHostIp } from "#firmware-bridge/network/arp-table";
 import type { RejectedLine, SentSighting } from "../schemas.ts";
 import { LABEL_BYTES_MAX } from "../tables.ts";
 import { findIp, findMacs } from "./addresses.ts";
-import { HEADING, readStateColumn } from "./columns.ts";
+import { HEADING, isHeading, readStateColumn } from "./columns.ts";
 import {
   type Block,
   findBlocks,
@@ -32,6 +32,7 @@ import {
   readLabelledState,
   type State,
 } from "./states.ts";
+import { findUnknownCell, findUnknownValue } from "./unknown-fields.ts";
 
 /** A valid line of a report. */
 export interface ListedHost {
@@ -81,14 +82,16 @@ const NO_LEGEND =
 const SEVERAL_MACS =
   "The line contains several MAC addresses. Print one line for each host, with only that " +
   "host's address. You can select a column with awk, or spread JSON over several lines with jq.";
-const UNCLEAR_STATE =
-  "Watercooler doesn't understand this host's state, so the host doesn't count as connected. " +
+const SELECT_YOURSELF =
   "Select the connected hosts yourself, for example with grep or jq, and print only their " +
   "addresses.";
+const UNCLEAR_STATE = `Watercooler doesn't understand this host's state, so the host doesn't count as connected. ${SELECT_YOURSELF}`;
 
 interface Entry extends ListedHost {
   /** Undefined if the list gives no state, which means that it only has connected hosts. */
   readonly state?: State | undefined;
+  /** A field that may be a state. See `unknown-fields.ts`. */
+  readonly unknownField?: string | undefined;
 }
 
 interface ParsedReport {
@@ -143,6 +146,15 @@ export function parseSightings(sent: readonly SentSighting[]): Result<ParsedRepo
     return err(`The report was ignored because of line ${unclear.line}. ${UNCLEAR_STATE}`);
   }
 
+  // Rejecting only that entry would show its owner as away, although the field may just be a name.
+  const doubtful = present.find(({ state, unknownField }) => !state && unknownField);
+  if (doubtful !== undefined) {
+    const question = `whether "${doubtful.unknownField}" means that ${doubtful.mac} is connected`;
+    return err(
+      `The report was ignored, because Watercooler can't tell ${question}. ${SELECT_YOURSELF}`,
+    );
+  }
+
   // A report without any host is only accepted if it is explicitly empty and has no invalid line.
   const isEmptyList = sent.length === 0 || lines.some(({ text }) => text === NO_HOSTS);
   if (entries.size === 0 && (!isEmptyList || rejected.length > 0)) {
@@ -179,8 +191,15 @@ function parseObject({ mac, ip, name, ...others }: Exclude<SentSighting, string>
   const fields = Object.entries(others).filter(
     ([, value]) => ![value].flat().some((item) => item instanceof Object),
   );
-  const state = readLabelledState(JSON.stringify(Object.fromEntries(fields)));
-  return addState(validateHost(mac, ip, name), state);
+  const text = JSON.stringify(Object.fromEntries(fields));
+  const host = validateHost(mac, ip, name);
+  if (!host.ok) return host;
+
+  return ok({
+    ...host.value,
+    state: readLabelledState(text),
+    unknownField: findUnknownValue(text),
+  });
 }
 
 function addState(parsed: Result<Entry>, state: State | undefined): Result<Entry> {
@@ -249,12 +268,23 @@ function parseLines(lines: readonly Line[]): readonly Parsed[] {
   };
 
   const cells = readStateColumn(lines, legend);
+  let heading: Line | undefined;
   return lines.map((line) => {
+    if (isHeading(line)) heading = line;
     const parsed = parseLine(line);
+    if (!parsed?.ok) return parsed;
+
     // A row that is marked as connected is like one without a state, and says nothing about the
     // rows of other tables in the same report.
     const cell = cells.get(line);
-    return parsed && cell !== "present" ? addState(parsed, cell) : parsed;
+    if (cell === "present") return parsed;
+    if (cell !== undefined || !rows.has(line)) return addState(parsed, cell);
+
+    const block = blocks.get(line);
+    const unknownField = block
+      ? findUnknownValue(block.text)
+      : findUnknownCell(line, heading, legend);
+    return ok({ ...parsed.value, unknownField });
   });
 }
 

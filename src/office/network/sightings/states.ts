@@ -37,7 +37,7 @@ const STATE_LABEL =
  * a list with answers such as "nein" from being mistaken for a list without states.
  */
 const QUESTION_LABEL =
-  "(?:is_?|new)?(?:active|online|connected|complete|reachable|present|alive|" +
+  "(?:is_?|new)?(?:active|online|connected|complete|reachable|associated|present|alive|" +
   "aktiv|verbunden|ac?tivo|attivo|actif|actief|conectado|ligado)";
 const QUESTION = new RegExp(`^${QUESTION_LABEL}\\??$`, "i");
 /** Captures the `b` after the label in `a=b`, `"a": "b"`, `"a": ["b"]`, `<a>b` and `a..... b`. */

@@ -44,6 +44,23 @@ const LISTS = [
     `MAC Address: ${MAC} (Apple)`,
     "Nmap done",
   ],
+  [`? (${IP}) at ${MAC} on em0 expires in 1195 seconds [ethernet]`],
+  [`phone (${IP}) at ${MAC} on en0 ifscope [ethernet]`],
+  [
+    "Address    HWtype  HWaddress           Flags Mask   Iface",
+    `${IP}   ether   ${MAC}   C            br-lan`,
+  ],
+  [
+    "IP address   HW type   Flags   HW address          Mask   Device",
+    `${IP}     0x1       0x2     ${MAC}   *      br-lan`,
+  ],
+  [
+    "Protocol  Address    Age (min)  Hardware Addr   Type   Interface",
+    `Internet  ${IP}           2  3c22.fb01.0203  ARPA   Vlan8`,
+  ],
+  ["Hostname,IP Address,MAC Address,Vendor", `phone,${IP},${MAC},Apple`],
+  [`${IP}\t${MAC}\teero inc.`],
+  [JSON.stringify({ hostName: "phone", ip: IP, mac: MAC, signal: -60, firstSeen: 1767225600 })],
   [`Internet  ${IP}  2  3c22.fb01.0203  ARPA  Vlan8`],
   [`${IP}  013c.22fb.0102.03  Mar 01 2026 12:00 AM  Automatic`],
   [`  ${IP}  3c22fb-010203  dynamic  A1`],
@@ -169,6 +186,50 @@ test("a list without a state that we understand is refused, so that nobody is in
     ],
   ];
   for (const sent of lists) assert.equal(parseSightings(sent).ok, false, JSON.stringify(sent));
+});
+
+/** Layouts in which nothing that we understand says which field is the state. */
+const FOREIGN_LAYOUTS: readonly Layout[] = [
+  table([], (mac, is) => fritzRow("1", IP, "phone", mac, is)),
+  table([], (mac, is) => `${IP};${is};${mac}`),
+  table([], (mac, is) => `${is},${mac},${IP}`),
+  table([], (mac, is) => `${IP} ${mac} ${is}`),
+  table([], (mac, is) => `${mac},${IP},phone1,${is}`),
+  table([], (mac, is) => `${IP}  ${mac}  dynamic  ${is}`),
+  table(["Adresses MAC"], (mac, is) => `${IP}  ${mac}  ${is}`),
+  table(["Name;MAC-Adresse;Verbindung"], (mac, is) => `Anna;${mac};${is}`),
+  table(["État          Adresse MAC"], (mac, is) => `${is.padEnd(14)}${mac}`),
+  table(["MAC,状態"], (mac, is) => `${mac},${is}`),
+  table([], (mac, is) => `mac=${mac} stato=${is}`),
+  table([], (mac, is) => `MAC: ${mac}\nStan: ${is}\n`),
+  table([], (mac, is) => `<Host><MACAddress>${mac}</MACAddress><Etat>${is}</Etat></Host>`),
+  table([], (mac, statut) => JSON.stringify({ mac, statut })),
+  (hosts) => prettyJson(hosts.map(([mac, statut]) => ({ mac, statut }))),
+  (hosts) => hosts.map(([mac, statut]) => ({ mac, statut })),
+];
+const FOREIGN_STATES: readonly (readonly [connected: string, absent: string])[] = [
+  ["1", "0"],
+  ["verbunden", "getrennt"],
+  ["En ligne", "Hors ligne"],
+  ["接続", "切断"],
+  ["✓", "✗"],
+];
+
+test("a list is refused if a field without a known heading or label may be a state", () => {
+  const digitAfterAddress = table([], (mac, is) => `${mac},${IP},${is}`);
+  assert.equal(parseSightings(digitAfterAddress([[ABSENT_MAC, "0"]])).ok, false);
+
+  for (const layout of FOREIGN_LAYOUTS) {
+    for (const [connected, absent] of FOREIGN_STATES) {
+      const hosts: Host[] = [
+        [ABSENT_MAC, absent],
+        [MAC, connected],
+      ];
+      for (const sent of [layout(hosts), layout(hosts.slice(0, 1))]) {
+        assert.equal(parseSightings(sent).ok, false, JSON.stringify(sent));
+      }
+    }
+  }
 });
 
 test("names, titles and comments aren't mistaken for states", () => {
