@@ -5,6 +5,8 @@ import { type WebSocket, WebSocketServer } from "ws";
 import { reply } from "./chat-slack.ts";
 
 const BOT = { id: "bot1", username: "watercooler" };
+/** Mattermost accepts a WebSocket with an invalid token, and closes it after this time. */
+const SIGN_IN_MS = 5_000;
 
 export interface MattermostPost {
   readonly channel_id: string;
@@ -16,11 +18,14 @@ export interface MattermostPost {
 export class FakeMattermost {
   readonly posts: MattermostPost[] = [];
   token = "good";
+  /** The number of requests on a WebSocket that the server has responded to. */
+  responses = 0;
   /** The ID of the channel office/town-square. */
   channelId = "town";
   /** Replace the replies to the next posts. */
   readonly answers: ((response: ServerResponse) => void)[] = [];
   private readonly sockets = new Set<WebSocket>();
+  private readonly signedIn = new WeakSet<WebSocket>();
   /** Also known after `stop`, so that another fake can use the same port. */
   port = 0;
   private readonly server: Server;
@@ -31,8 +36,7 @@ export class FakeMattermost {
   private constructor() {
     this.server = createServer((request, response) => void this.handle(request, response));
     this.server.on("upgrade", (request, socket, head) => {
-      if (!this.isMember(request)) return socket.destroy();
-      this.hub.handleUpgrade(request, socket, head, (link) => this.accept(link));
+      this.hub.handleUpgrade(request, socket, head, (link) => this.accept(link, request));
     });
   }
 
@@ -69,7 +73,17 @@ export class FakeMattermost {
   }
 
   send(event: object): void {
-    for (const link of this.sockets) link.send(JSON.stringify(event));
+    for (const link of this.sockets) {
+      if (this.signedIn.has(link)) link.send(JSON.stringify(event));
+    }
+  }
+
+  /**
+   * Ends all sessions, as revoking a token does. The connections stay open and still answer ping
+   * frames, but they get no more events.
+   */
+  endSessions(): void {
+    for (const link of this.sockets) this.signedIn.delete(link);
   }
 
   /** Closes all connections. */
@@ -85,12 +99,31 @@ export class FakeMattermost {
     return headers.authorization === `Bearer ${this.token}`;
   }
 
-  private accept(link: WebSocket): void {
+  private accept(link: WebSocket, request: IncomingMessage): void {
     this.sockets.add(link);
     link.on("close", () => this.sockets.delete(link));
     link.on("error", () => {});
+    if (!this.isMember(request)) {
+      setTimeout(() => link.terminate(), SIGN_IN_MS).unref();
+      return;
+    }
+
+    this.signedIn.add(link);
+    link.on("message", (bytes) => link.send(JSON.stringify(this.respond(link, String(bytes)))));
     const data = { server_version: "11.0.0", connection_id: `c${this.next++}` };
     link.send(JSON.stringify({ event: "hello", data, broadcast: {}, seq: 0 }));
+  }
+
+  /** Returns the response to a request on the WebSocket. The only known action is "ping". */
+  private respond(link: WebSocket, text: string): object {
+    const { seq = 0, action } = JSON.parse(text) as { seq?: number; action?: string };
+    this.responses += 1;
+    const numbered = seq === 0 ? {} : { seq_reply: seq };
+    const fail = (status_code: number) => ({ status: "FAIL", ...numbered, error: { status_code } });
+    if (!action || seq <= 0) return fail(400);
+    if (!this.signedIn.has(link)) return fail(401);
+    if (action !== "ping") return fail(500);
+    return { status: "OK", ...numbered, data: { text: "pong" } };
   }
 
   private async handle(request: IncomingMessage, response: ServerResponse): Promise<void> {

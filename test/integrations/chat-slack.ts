@@ -15,7 +15,7 @@ export interface SlackPost {
 
 interface Envelope {
   readonly id: string;
-  readonly event: object;
+  readonly payload: object;
   attempt: number;
   receivedBy: WebSocket | undefined;
   timer: NodeJS.Timeout | undefined;
@@ -90,8 +90,17 @@ export class FakeSlack {
   }
 
   send(event: object): void {
+    this.sendPayload({ type: "event_callback", event_id: `event-${this.next++}`, event });
+  }
+
+  /** Reports that the app gets too many events. This payload has no `event` inside. */
+  reportRateLimit(): void {
+    this.sendPayload({ type: "app_rate_limited", minute_rate_limited: 1_700_000_040 });
+  }
+
+  private sendPayload(payload: object): void {
     const id = `envelope-${this.next++}`;
-    const one: Envelope = { id, event, attempt: 0, receivedBy: undefined, timer: undefined };
+    const one: Envelope = { id, payload, attempt: 0, receivedBy: undefined, timer: undefined };
     this.open.set(id, one);
     this.deliver(one);
   }
@@ -128,7 +137,7 @@ export class FakeSlack {
         accepts_response_payload: false,
         retry_attempt: one.attempt,
         retry_reason: one.attempt > 0 ? "timeout" : "",
-        payload: { type: "event_callback", team_id: "T1", event_id: one.id, event: one.event },
+        payload: { team_id: "T1", ...one.payload },
       }),
     );
     one.attempt += 1;

@@ -24,8 +24,11 @@ import type { ChatService, Post } from "../service.ts";
 /** Pings detect a half-open connection within two intervals. Mattermost's own clients use 30 s. */
 const PING_MS = 30 * SECOND_MS;
 const OPEN_MS_MAX = 10 * SECOND_MS;
-/** A post has up to 16,383 characters. Its event has at least twice as many bytes. */
-const EVENT_BYTES_MAX = 256 * 1024;
+/**
+ * A larger event ends the connection. The bot receives every post in its channels, and a post's
+ * attachments can have 800,000 characters of up to four bytes each.
+ */
+const EVENT_BYTES_MAX = 4 * 1024 * 1024;
 /** The channel type of direct messages. */
 const DIRECT_CHANNEL = "D";
 /**
@@ -41,6 +44,10 @@ const eventDocument = v.object({
   data: v.optional(
     v.object({ post: v.optional(v.string()), channel_type: v.optional(v.string()) }),
   ),
+});
+const responseDocument = v.object({
+  seq_reply: v.number(),
+  error: v.optional(v.object({ status_code: v.optional(v.number()) })),
 });
 const postDocument = v.object({
   id: v.string(),
@@ -136,20 +143,22 @@ class Mattermost extends ChatBot {
       maxPayload: EVENT_BYTES_MAX,
     });
 
+    // When a session ends, for example because its token was revoked, Mattermost stops sending
+    // events but keeps the connection open and still answers ping frames. We therefore send its
+    // "ping" request, which only succeeds with a valid session.
     let isAlive = true;
+    let pingCount = 0;
     const ping = setInterval(() => {
       if (!isAlive) return socket.terminate();
       isAlive = false;
-      socket.ping();
+      pingCount += 1;
+      socket.send(JSON.stringify({ seq: pingCount, action: "ping" }));
     }, PING_MS);
 
     const cancelTimeout = this.context.timers.set(OPEN_MS_MAX, () => socket.terminate());
     let reason: Diagnosis = diagnose("server-closed");
     socket.on("error", (error) => {
       reason = reasonOf(error);
-    });
-    socket.on("pong", () => {
-      isAlive = true;
     });
 
     const lost = new Promise<Diagnosis>((resolve) => {
@@ -170,12 +179,20 @@ class Mattermost extends ChatBot {
       // effect.
       void lost.then((why) => resolve({ outcome: "later", reason: why }));
       socket.on("message", (bytes) => {
-        const event = parseDocument(eventDocument, String(bytes));
-        if (event?.event === "hello") {
+        const message = parseJson(String(bytes));
+        if (v.is(responseDocument, message)) {
+          isAlive = true;
+          // The next attempt to connect finds out whether the token itself is still valid.
+          if (message.error?.status_code === 401) socket.terminate();
+          return;
+        }
+
+        if (!v.is(eventDocument, message)) return;
+        if (message.event === "hello") {
           cancelTimeout();
           resolve({ as: `${bot.username}, ${server}`, lost, close });
         }
-        if (event?.event === "posted") this.receive(bot, event.data ?? {});
+        if (message.event === "posted") this.receive(bot, message.data ?? {});
       });
     });
   }

@@ -43,10 +43,8 @@ const TEMPORARY_ERRORS: readonly string[] = [
  */
 const TYPED_SUBTYPES: readonly unknown[] = [undefined, "thread_broadcast", "file_share"];
 
-const envelopeDocument = v.object({
-  type: v.string(),
-  payload: v.optional(v.looseObject({ event: v.optional(v.looseObject({ type: v.string() })) })),
-});
+/** An envelope needs an acknowledgement even if it has no event, like `app_rate_limited`. */
+const envelopeDocument = v.object({ type: v.string() });
 const eventDocument = v.object({
   type: v.picklist(["app_mention", "message"]),
   channel: v.string(),
@@ -249,9 +247,7 @@ function classifyError(error: unknown, refusalCode: DiagnosisCode): Failure {
 }
 
 function isEnvelope(data: unknown): boolean {
-  const parsed = v.safeParse(envelopeDocument, parseJson(String(data)));
-  if (!parsed.success) return false;
-  return parsed.output.type !== "events_api" || parsed.output.payload?.event !== undefined;
+  return v.is(envelopeDocument, parseJson(String(data)));
 }
 
 /**
