@@ -1,11 +1,12 @@
-// Builds the program into dist: the daemon, dashboard, manual and schema of watercooler.yaml.
+// Builds the program into dist: the daemon, dashboard, manual, client and configuration schema.
 //   --server-only  leaves out the dashboard, and keeps the files that a running demo still needs
-//   --low-memory   builds one part at a time and writes no source maps, so that a Pi can do it
+//   --low-memory   builds one part at a time, without source maps or the client, for a Pi
 import { spawn } from "node:child_process";
 import { cpSync, mkdirSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { build } from "esbuild";
+import { buildClient, CLIENT_FOLDER } from "./bundle/client.mjs";
 import { EXTERNAL } from "./bundle/external-packages.mjs";
 import { bundleOptions } from "./bundle/options.mjs";
 import { renderManual, writeManual } from "./manual/build.mjs";
@@ -108,7 +109,7 @@ async function buildEverything() {
   rmSync("dist/cache", { recursive: true, force: true });
   mkdirSync("dist/cache", { recursive: true });
   // Other tools also write to dist, so remove only these.
-  for (const own of [SCHEMA, "dist/describe", "dist/app", "dist/dashboard"]) {
+  for (const own of [SCHEMA, "dist/describe", "dist/app", "dist/dashboard", CLIENT_FOLDER]) {
     rmSync(own, { recursive: true, force: true });
   }
 
@@ -117,7 +118,7 @@ async function buildEverything() {
   const started = new Date();
   copyLocales();
   if (isForPi) for (const part of [page, bundle, describe]) await buildTogether(part);
-  else await buildTogether(describe, bundle, page);
+  else await buildTogether(describe, bundle, page, buildClient);
 
   writeFileSync(STAMP, `${started.toISOString()}\n`);
   utimesSync(STAMP, started, started);

@@ -34,11 +34,22 @@ const TABLE: Readonly<Record<string, readonly string[]>> = {
     "doctor",
   ],
   openapi: ["api", "config", "firmware-bridge", "daemon", "demo"],
-  dashboard: ["api"],
-  cli: ["feature", "config", "api", "firmware-bridge", "trust", "integrations", "doctor", "mcp"],
+  client: [],
+  dashboard: ["api", "client"],
+  cli: [
+    "feature",
+    "config",
+    "api",
+    "firmware-bridge",
+    "trust",
+    "integrations",
+    "doctor",
+    "mcp",
+    "client",
+  ],
 };
 /** Programs that read the API. Of the features they import only schemas and `shared`. */
-const READERS = ["dashboard", "cli", "mcp"];
+const READERS = ["client", "dashboard", "cli", "mcp"];
 /** The features in the order of their list. A folder of `office` may import only earlier ones. */
 const OFFICE = [
   ...readFileSync(join(ROOT, "src/daemon/features.ts"), "utf8").matchAll(/^ {2}(\w+)Feature,$/gm),

@@ -5,8 +5,9 @@
 import type { X509Certificate } from "node:crypto";
 import type { TLSSocket } from "node:tls";
 import { failureCode } from "#base/network/connection-failure";
+import { destinationOf, type HostAndPort } from "#client/node/pi-socket";
 import type { KnownCertificates } from "./known-certificates.ts";
-import { destinationOf, type HostAndPort, type NodeAddress, withoutScheme } from "./node-url.ts";
+import { type NodeAddress, withoutScheme } from "./node-url.ts";
 import { changedCertificate, unverifiedCertificate } from "./unreachable.ts";
 
 export class CertificateTrust {

@@ -7,12 +7,12 @@
 // - `http://HOST` uses plain HTTP, but switches to TLS on the same port for a request with a secret.
 // - `https://HOST` always uses TLS, and never trusts a certificate just because it is the first.
 
-import { once } from "node:events";
-import { connect, isIP, type Socket } from "node:net";
+import { connect, type Socket } from "node:net";
 import { isLoopback, isPrivateConnection } from "#api/auth/origin-check";
 import { failureCode, NOT_TLS } from "#base/network/connection-failure";
+import { destinationOf, startTls, whenReady } from "#client/node/pi-socket";
 import type { CertificateTrust } from "./certificate-trust.ts";
-import { destinationOf, type NodeAddress } from "./node-url.ts";
+import type { NodeAddress } from "./node-url.ts";
 import { PinnedAddress } from "./pinned-address.ts";
 import { CertificateError, noEncryption } from "./unreachable.ts";
 
@@ -78,15 +78,7 @@ export class Connector {
 
   private async encrypt(plain: Socket, contents: Contents, signal: AbortSignal): Promise<Socket> {
     const { host } = destinationOf(this.node.base);
-    const tls = await import("node:tls");
-    const socket = tls.connect({
-      socket: plain,
-      host,
-      ...(isIP(host) === 0 && { servername: host }),
-      // Node.js still verifies the certificate. `CertificateTrust` acts on the result.
-      rejectUnauthorized: false,
-    });
-    await whenReady(socket, "secureConnect", signal);
+    const socket = await startTls(plain, host, signal);
 
     try {
       this.trust.check(socket);
@@ -104,17 +96,4 @@ function maySendPlain(contents: Contents, socket: Socket): boolean {
   if (contents === "public" || isLoopback(socket.remoteAddress)) return true;
   // A socket that has just been closed has no addresses to judge by.
   return socket.remoteAddress !== undefined && isPrivateConnection(socket);
-}
-
-/** Waits for a socket's event, and closes the socket if it fails or `signal` aborts first. */
-async function whenReady(socket: Socket, event: string, signal?: AbortSignal): Promise<Socket> {
-  // An error without a listener would end the process. The next use of the socket fails anyway.
-  socket.on("error", () => {});
-  try {
-    await once(socket, event, signal && { signal });
-    return socket;
-  } catch (error) {
-    socket.destroy();
-    throw error;
-  }
 }

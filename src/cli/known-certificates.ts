@@ -6,7 +6,7 @@ import { mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:
 import { join } from "node:path";
 import { statOf, textOrEmpty } from "#base/optional-file";
 import { tryOrUndefined } from "#base/result";
-import type { HostAndPort } from "./node-url.ts";
+import type { HostAndPort } from "#client/node/pi-socket";
 
 /** A folder with a PEM file for each address. The files also work with `curl --cacert`. */
 export class KnownCertificates {

@@ -2,6 +2,7 @@
 
 import { isLoopback } from "#api/auth/origin-check";
 import { EXIT, ExitError } from "#base/exit";
+import { destinationOf } from "#client/node/pi-socket";
 
 export const API_PORT = 8080;
 export const NODE_DEFAULT = `http://127.0.0.1:${API_PORT}`;
@@ -11,12 +12,6 @@ export interface NodeAddress {
   readonly base: string;
   /** How the user wrote the address. `connector.ts` explains what each form means. */
   readonly form: "host" | "http" | "https";
-}
-
-export interface HostAndPort {
-  /** A name, or an IP address without brackets. */
-  readonly host: string;
-  readonly port: number;
 }
 
 /**
@@ -47,12 +42,6 @@ function parseUrl(text: string, typed: string): URL {
 
 function baseOf({ origin, pathname }: URL): string {
   return `${origin}${pathname}`.replace(/\/+$/, "");
-}
-
-export function destinationOf(url: string): HostAndPort {
-  const { hostname, port, protocol } = new URL(url);
-  const usualPort = protocol === "https:" ? 443 : 80;
-  return { host: hostname.replace(/^\[|\]$/g, ""), port: Number(port) || usualPort };
 }
 
 /** Returns a base URL in the form `host:port`, followed by a proxy's path if it has one. */

@@ -3,7 +3,8 @@
 import { existsSync } from "node:fs";
 import { EXIT, ExitError } from "#base/exit";
 import { explainFailure } from "#base/network/connection-failure";
-import { destinationOf, isOnLoopback, withoutScheme } from "./node-url.ts";
+import { destinationOf } from "#client/node/pi-socket";
+import { isOnLoopback, withoutScheme } from "./node-url.ts";
 
 /** This file exists where the package is installed. */
 export const PACKAGE_UNIT = "/usr/lib/systemd/system/watercooler.service";

@@ -4,7 +4,7 @@ import { LiveBoard } from "#api/live/live-board";
 import type { Audience } from "#base/problems/audience";
 import { fault } from "#base/problems/fault";
 import { problemOf, THE_OFFICE } from "#base/problems/problem";
-import type { LiveChange } from "#dashboard/connection/live-messages";
+import type { LiveChange } from "#client/live-messages";
 import { alertsFeature } from "#office/alerts/feature";
 import { nodesFeature } from "#office/nodes/feature";
 import { phoneChange } from "#office/people/changes";

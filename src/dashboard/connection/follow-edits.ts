@@ -1,8 +1,8 @@
 // Keeps an open page up to date with other people's edits. The live socket only says that something
 // was edited, so the page reloads all of its reads, and the user's rights.
 
+import type { LiveSnapshot } from "#client/live-messages";
 import type { EditsDocument } from "#office/status/schemas";
-import type { LiveSnapshot } from "./live-messages.ts";
 import { readCache, reloadCurrentData, reloadHistory } from "./read-cache.ts";
 import { refreshUser } from "./user.ts";
 

@@ -4,10 +4,10 @@
 // thief's hands. A page from a removed Pi can therefore no longer change anything, or reconnect.
 // We let the Pis decide whether that has happened, because only they know all of their names.
 
+import { originsFor } from "#client/pi-origins";
 import type { NodeDocument } from "#office/nodes/schemas";
 import type { LiveOffice } from "./office.ts";
 import { movePageTo } from "./page-move.ts";
-import { originsFor } from "./pi-origins.ts";
 import { NOT_ALLOWED, UNAUTHORIZED } from "./requests.ts";
 import { ACCESS_PATH, askedOrigin, fetchStatus, originsToTry, wasOnline } from "./serving-pi.ts";
 

@@ -4,17 +4,16 @@
 // It also remembers which origins belong to online Pis and to which office, so that credentials
 // aren't sent to the wrong machine.
 
+import { ATTEMPT_MS_MAX } from "#client/failover";
+import type { LiveSnapshot } from "#client/live-messages";
+import { isAsPrivateAs, originsFor, rankOrigins } from "#client/pi-origins";
 import type { AccessDocument } from "#office/access/schemas";
 import type { NodeDocument } from "#office/nodes/schemas";
 import { cacheFiles, listPageFiles } from "../browser/page-files.ts";
 import { fetchUnlessSilent } from "./knock.ts";
-import type { LiveSnapshot } from "./live-messages.ts";
 import type { LiveOffice } from "./office.ts";
-import { isAsPrivateAs, originsFor } from "./pi-origins.ts";
 
 export const ACCESS_PATH = "/v1/access";
-/** The time limit for an attempt to reach a Pi. A running Pi responds in a tenth of this time. */
-export const ATTEMPT_MS_MAX = 4_000;
 /** How long to cache the office at an origin. The cache expires in case the browser has slept. */
 const OFFICE_KNOWN_MS = 30_000;
 /** The page's other files are fetched this long after the first data is shown. */
@@ -144,10 +143,7 @@ export function setAnsweringPi(origin: string): void {
 
 /** Returns the origins of all Pis in random order, but with the online Pis first. */
 export function originsToTry(office: LiveOffice | undefined): readonly string[] {
-  return [...(office?.nodes.values() ?? [])]
-    .map((pi) => ({ pi, rank: Math.random() + (pi.state === "online" ? 0 : 1) }))
-    .sort((left, right) => left.rank - right.rank)
-    .flatMap(({ pi }) => originsFor(pi.api, location));
+  return rankOrigins(office?.nodes.values() ?? [], location);
 }
 
 /** Returns the Pi's origin that this browser is most likely to reach, if it has a usable one. */

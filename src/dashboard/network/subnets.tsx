@@ -1,8 +1,8 @@
 // The Network page's list of the office's subnets, and of the Pis that scan them. The list is
 // collapsed as long as every subnet that contains a Pi is fully scanned.
 
+import { subnetKey } from "#client/live-lists";
 import type { SubnetDocument } from "#office/network/schemas";
-import { subnetKey } from "../connection/office.ts";
 import { compareNames } from "../texts/format.ts";
 import { useTexts } from "../texts/locale.ts";
 

@@ -1,6 +1,6 @@
 import { WebSocket } from "ws";
 import type { Kind } from "#base/readings/kind";
-import type { LiveMessage } from "#dashboard/connection/live-messages";
+import type { LiveMessage } from "#client/live-messages";
 import type { RoomDocument, RoomReadingDocument } from "#office/rooms/schemas";
 
 const POLL_MS = 100;

@@ -1,13 +1,9 @@
-// The command that follows a Pi's live WebSocket, and prints a line for every change.
+// The command that follows the office's live data, and prints a line for every change.
 
-import { json } from "node:stream/consumers";
-import { setTimeout as sleep } from "node:timers/promises";
 import * as v from "valibot";
-import { EXIT, ExitError } from "#base/exit";
 import type { Degrees } from "#base/language/degrees";
-import { parseJson } from "#base/text/json";
 import { visibleDocument, visibleJson } from "#base/text/visible-text";
-import { SECOND_MS } from "#base/time/time";
+import type { LiveMessage } from "#client/live-messages";
 import { list } from "#feature/fields";
 import type { HostDocument } from "#office/network/schemas";
 import { hostSchema } from "#office/network/schemas";
@@ -19,10 +15,10 @@ import { listReadings } from "#office/rooms/shared/document-readings";
 import { sensorName } from "#office/rooms/shared/sensor-name";
 import { drawBars } from "../../chart.ts";
 import type { Cli } from "../../cli.ts";
+import { followLive } from "../../follow-live.ts";
 import { formatReading, kindText, localSeconds, roomTitle, type Zone } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
 import { fetchRoom, resolveTypedRoom } from "../../room-names.ts";
-import { CertificateError } from "../../unreachable.ts";
 import { whyUnknown } from "./unknown-reason.ts";
 
 export const commands = {
@@ -36,22 +32,12 @@ export const commands = {
   },
 } satisfies CommandFile;
 
-/** The delay before reconnecting starts at this value, and doubles up to `RETRY_MS_LAST`. */
-const RETRY_MS_FIRST = 500;
-const RETRY_MS_LAST = 15 * SECOND_MS;
-/**
- * A node sends a message every few seconds, so this much silence means that the connection is dead.
- */
-const SILENCE_MS_MAX = 30 * SECOND_MS;
-const CONNECT_MS_MAX = 10 * SECOND_MS;
-/** The same size limit as for HTTP responses. */
-const MESSAGE_BYTES_MAX = 32 * 1024 * 1024;
 /** The number of readings in the small chart ("trend") at the end of a line. */
 const TREND_VALUES_MAX = 16;
 /** Limits the memory for trends when new rooms keep appearing for days. */
 const TRENDS_MAX = 4_096;
 
-/** Prints changes until Ctrl-C. Reconnects when the node comes back. */
+/** Prints changes until Ctrl-C. If the Pi fails, the changes come from another Pi. */
 async function watch(cli: Cli, options: { readonly room?: string }): Promise<void> {
   // Fails at once if there is no node at this address. Only later failures are retried.
   await cli.api.raw("/v1/nodes/self/status");
@@ -62,75 +48,14 @@ async function watch(cli: Cli, options: { readonly room?: string }): Promise<voi
   const onlyRoom = typed && (await fetchRoom(cli, typed)).room;
   const print = cli.json ? jsonPrinter(cli, onlyRoom) : textPrinter(cli, onlyRoom, degrees, zone);
 
-  let pauseMs = RETRY_MS_FIRST;
-  while (!cli.signal.aborted) {
-    const onText = (text: string) => {
-      pauseMs = RETRY_MS_FIRST;
-      print(text);
-    };
-    const error = await readLive(cli, onText);
-    if (cli.signal.aborted) return;
-    if (error instanceof CertificateError) throw error;
-    if (error !== undefined && error.code !== EXIT.unreachable) throw error;
-
-    cli.stderr("watercooler: Lost the connection to the Pi. Reconnecting ...\n");
-    await sleep(pauseMs, undefined, { signal: cli.signal }).catch(() => {});
-    pauseMs = Math.min(RETRY_MS_LAST, pauseMs * 2);
-  }
+  await followLive(cli, print);
 }
 
-/** Reads the messages of `/v1/live` until the connection ends. Returns the error, if any. */
-async function readLive(cli: Cli, onText: (text: string) => void): Promise<ExitError | undefined> {
-  const { api, signal } = cli;
-  const { default: WebSocket } = await import("ws");
-
-  const timeout = AbortSignal.timeout(CONNECT_MS_MAX);
-  const connection = await api
-    .connect("public", AbortSignal.any([timeout, signal]))
-    .catch((error: unknown) => api.failure(error, timeout));
-  if (connection instanceof ExitError) return connection;
-
-  return new Promise((resolve) => {
-    // The connection is already encrypted if it needs to be, so the scheme is always "ws".
-    const socket = new WebSocket(`${api.base.replace(/^https?/, "ws")}/v1/live`, {
-      createConnection: () => connection.socket,
-      headers: connection.headers,
-      handshakeTimeout: CONNECT_MS_MAX,
-      maxPayload: MESSAGE_BYTES_MAX,
-    });
-
-    let failure: ExitError | undefined;
-    const end = () => socket.terminate();
-    const silence = setTimeout(end, SILENCE_MS_MAX);
-    signal.addEventListener("abort", end, { once: true });
-
-    socket.on("message", (data) => {
-      silence.refresh();
-      onText(String(data));
-    });
-    socket.on("unexpected-response", async (_, response) => {
-      const document = await json(response).catch(() => undefined);
-      failure = api.refusal("/v1/live", response.statusCode ?? 0, document);
-      end();
-    });
-    socket.on("error", (error: NodeJS.ErrnoException) => {
-      failure ??= api.failure(error);
-    });
-    socket.on("close", () => {
-      // Forget which Pi the host name resolved to, so that the next attempt can reach another one.
-      api.connector.address.release();
-      clearTimeout(silence);
-      signal.removeEventListener("abort", end);
-      resolve(failure);
-    });
-  });
-}
+type PrintMessage = (message: LiveMessage) => void;
 
 /** Returns a function that prints each message as JSON, optionally reduced to a single room. */
-function jsonPrinter(cli: Cli, room: string | undefined): (text: string) => void {
-  return (text) => {
-    const message = parseJson(text) as Record<string, unknown> | undefined;
-    if (message === undefined) return;
+function jsonPrinter(cli: Cli, room: string | undefined): PrintMessage {
+  return (message) => {
     if (room === undefined) {
       // A heartbeat message has no field besides `type`.
       const isEmpty = Object.keys(message).length <= 1;
@@ -138,9 +63,7 @@ function jsonPrinter(cli: Cli, room: string | undefined): (text: string) => void
       return;
     }
 
-    const changedRooms = Array.isArray(message.rooms)
-      ? (message.rooms as { room?: unknown }[])
-      : [];
+    const changedRooms = Array.isArray(message.rooms) ? message.rooms : [];
     const rooms = changedRooms.filter((changed) => changed.room === room);
     const { type } = message;
     if (rooms.length > 0) cli.stdout(`${visibleJson({ type, rooms })}\n`);
@@ -159,7 +82,7 @@ function textPrinter(
   room: string | undefined,
   degrees: Degrees,
   zone: Zone,
-): (text: string) => void {
+): PrintMessage {
   // Holds the last state of each reading, Pi, host and person. It also holds display names, under
   // keys that start with "room " or "name ".
   const states = new Map<string, string>();
@@ -171,8 +94,8 @@ function textPrinter(
 
   let isFirst = true;
   const trend = createTrend(cli);
-  return (text) => {
-    const parsed = v.safeParse(liveMessage, visibleDocument(parseJson(text)));
+  return (message) => {
+    const parsed = v.safeParse(printedLists, visibleDocument(message));
     if (!parsed.success) return;
 
     printRooms(parsed.output, room, print, { trend, degrees, zone });
@@ -187,7 +110,7 @@ function textPrinter(
 
 const keys = v.optional(list(v.string()));
 /** The live lists that this command prints. */
-const liveMessage = v.object({
+const printedLists = v.object({
   type: v.picklist(["snapshot", "change"]),
   rooms: v.optional(list(roomSchema)),
   people: v.optional(list(personSchema)),
@@ -195,13 +118,13 @@ const liveMessage = v.object({
   network: v.optional(list(hostSchema)),
   gone: v.optional(v.object({ nodes: keys, network: keys })),
 });
-type LiveMessage = v.InferOutput<typeof liveMessage>;
+type PrintedLists = v.InferOutput<typeof printedLists>;
 
 /** The padding that aligns lines without a timestamp with those that have one. */
 const NO_TIME = " ".repeat(localSeconds(new Date(0), "UTC").length);
 
 function printRooms(
-  { rooms = [] }: LiveMessage,
+  { rooms = [] }: PrintedLists,
   onlyRoom: string | undefined,
   print: PrintChange,
   {
@@ -233,7 +156,7 @@ function printRooms(
 
 /** Prints changes to Pis, hosts and people. `states` also stores their names for later lines. */
 function printPisHostsAndPeople(
-  message: LiveMessage,
+  message: PrintedLists,
   states: Map<string, string>,
   print: PrintChange,
 ): void {

@@ -12,7 +12,9 @@ import type { RoomDocument } from "#office/rooms/schemas";
 import type { EditsDocument, SelfDocument } from "#office/status/schemas";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
 
-/** The item type of each live list that the dashboard uses. */
+export const LIVE_PATH = "/v1/live";
+
+/** The item type of each live list. */
 export interface Items {
   readonly recordings: RecordingDocument;
   readonly rooms: RoomDocument;

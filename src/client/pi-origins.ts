@@ -1,5 +1,6 @@
-// Guesses which of a Pi's addresses this browser can reach, based on the address of the page. For
-// example, someone who works from home can only reach the Pi's VPN address.
+// Guesses which of a Pi's addresses a client can reach, based on the address at which it has found
+// the office. For example, someone who works from home can only reach the Pi's VPN address. That
+// first address is called the "page" here, although a program has one too.
 
 /** Matches origins such as "http://localhost:8080", "http://127.0.0.1" and "http://[::1]". */
 const LOOPBACK = /\/\/(?:(?:[\w.-]+\.)?localhost|127\.[\d.]+|\[::1\])(?::\d+)?$/;
@@ -7,6 +8,11 @@ const LOOPBACK = /\/\/(?:(?:[\w.-]+\.)?localhost|127\.[\d.]+|\[::1\])(?::\d+)?$/
 const TAILNET = /\/\/100\.(?:6[4-9]|[7-9]\d|1[01]\d|12[0-7])\./;
 
 type Page = Pick<URL, "origin" | "protocol" | "hostname">;
+
+interface ListedPi {
+  readonly state: string;
+  readonly api: readonly string[];
+}
 
 /**
  * Whether a page can use a URL without giving up its protection. An HTTPS page never uses HTTP. A
@@ -33,6 +39,14 @@ export function originsFor(api: readonly string[], page: Page): readonly string[
   const isShortName = !/[.:]/.test(page.hostname);
   const candidates = isShortName ? [closest, inTailnet] : [closest];
   return [...new Set(candidates)].filter((url) => url !== undefined);
+}
+
+/** Returns the origins of all Pis in random order, but with the online Pis first. */
+export function rankOrigins(pis: Iterable<ListedPi>, page: Page): readonly string[] {
+  return [...pis]
+    .map((pi) => ({ pi, rank: Math.random() + (pi.state === "online" ? 0 : 1) }))
+    .sort((left, right) => left.rank - right.rank)
+    .flatMap(({ pi }) => originsFor(pi.api, page));
 }
 
 /** Counts the leading parts that a URL's address has in common with the page's address. */

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { originsFor } from "../../src/dashboard/connection/pi-origins.ts";
+import { originsFor } from "#client/pi-origins";
 
 const LAN = "http://192.168.1.12:8080";
 const TAILNET = "http://100.87.3.4:8080";

@@ -1,0 +1,62 @@
+// Builds a client's copy of the office's data from the messages of the live socket.
+
+import type { MeshDocument } from "#office/nodes/schemas";
+import type { SelfDocument } from "#office/status/schemas";
+import type { Items, LiveMessage } from "./live-messages.ts";
+
+/**
+ * The office's latest data. Each map keeps its identity until one of its items changes. `Extra`
+ * has the fields that the client adds to every item.
+ */
+export type LiveLists<Extra = unknown> = {
+  readonly [List in keyof Items]: ReadonlyMap<string, Items[List] & Extra>;
+} & { readonly mesh: MeshDocument; readonly self: SelfDocument };
+
+/** Returns the data with a message applied. A change before the first snapshot is ignored. */
+export function mergeMessage<Extra extends object>(
+  before: LiveLists<Extra> | undefined,
+  message: LiveMessage,
+  extra: Extra,
+): LiveLists<Extra> | undefined {
+  // A change builds on the previous data, whereas a snapshot replaces all of it. Any other type of
+  // message comes from a newer version, and must not empty the lists.
+  const office = message.type === "snapshot" ? undefined : before;
+  const gone = message.type === "change" ? message.gone : undefined;
+  const { mesh = office?.mesh, self = office?.self } = message;
+  if (mesh === undefined || self === undefined) return before;
+
+  const mergeList = <List extends keyof Items>(
+    list: List,
+    keyOf: (item: Items[List]) => string,
+  ) => {
+    const known = office?.[list] as ReadonlyMap<string, Items[List] & Extra> | undefined;
+    const updated = message[list] as readonly Items[List][] | undefined;
+    if (known && updated === undefined && gone?.[list] === undefined) return known;
+
+    const next = new Map(known);
+    for (const item of updated ?? []) next.set(keyOf(item), { ...item, ...extra });
+    for (const key of gone?.[list] ?? []) next.delete(key);
+    return next;
+  };
+
+  return {
+    recordings: mergeList("recordings", ({ file }) => file),
+    rooms: mergeList("rooms", ({ room }) => room),
+    nodes: mergeList("nodes", ({ id }) => id),
+    people: mergeList("people", ({ person }) => person),
+    network: mergeList("network", ({ mac }) => mac),
+    subnets: mergeList("subnets", subnetKey),
+    reporters: mergeList("reporters", ({ reporter }) => reporter),
+    actuators: mergeList("actuators", ({ actuator }) => actuator),
+    thermostats: mergeList("thermostats", ({ room }) => room),
+    bookings: mergeList("bookings", ({ room }) => room),
+    alerts: mergeList("alerts", ({ id }) => id),
+    mesh,
+    self,
+  };
+}
+
+/** Returns a key that includes the scanning Pi, as separate networks can use the same range. */
+export function subnetKey({ subnet, scanned_by: pi }: Items["subnets"]): string {
+  return `${subnet} ${pi}`;
+}
