@@ -3,12 +3,12 @@
 //   node scripts/advisories.mjs FOLDER   with audit.json, index.json and schedule.json
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { allBundled } from "../deploy/deb/modules.mjs";
+import { allBundled } from "./bundle/shipped-packages.mjs";
 
 const [folder = "."] = process.argv.slice(2);
 const read = (name) => JSON.parse(readFileSync(join(folder, name), "utf8"));
 
-/** "npm audit --omit=dev" would miss the page's packages and SQLite, which are devDependencies. */
+/** "npm audit --omit=dev" would miss the bundled packages, which are devDependencies. */
 function packageFindings(audit) {
   if (audit.auditReportVersion !== 2) return [`npm audit gave no report: ${audit.message}`];
 

@@ -6,7 +6,7 @@ import { cpSync, mkdirSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { build } from "esbuild";
-import { EXTERNAL } from "./bundle/external-packages.mjs";
+import { writeNotices } from "./bundle/notices.mjs";
 import { bundleOptions } from "./bundle/options.mjs";
 import { renderManual, writeManual } from "./manual/build.mjs";
 
@@ -15,6 +15,7 @@ process.chdir(root);
 
 const STAMP = "dist/.built";
 const SCHEMA = "dist/watercooler.schema.json";
+const NOTICES = "dist/NOTICES.txt";
 const OPENAPI = "dist/app/openapi.json";
 const ENTRIES = [
   "src/main.ts",
@@ -58,8 +59,6 @@ async function describe() {
     format: "esm",
     platform: "node",
     packages: "external",
-    // Otherwise "paths" in tsconfig.json would put SQLite into these files.
-    external: EXTERNAL,
   });
 
   const built = (name) => import(pathToFileURL(join(root, "dist/describe", name)).href);
@@ -116,6 +115,7 @@ async function buildEverything() {
   // time.
   const started = new Date();
   copyLocales();
+  writeNotices(NOTICES);
   if (isForPi) for (const part of [page, bundle, describe]) await buildTogether(part);
   else await buildTogether(describe, bundle, page);
 

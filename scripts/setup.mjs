@@ -1,6 +1,7 @@
 // The first step of every npm script: installs and builds what is missing or out of date.
-//   --no-build  only installs
-//   --rebuild   builds even if no source has changed
+//   --no-build    only installs
+//   --no-compile  leaves out the native modules, which a tarball doesn't contain
+//   --rebuild     builds even if no source has changed
 //
 // A step writes a stamp once it has finished, so the next run repeats an interrupted step.
 import { spawnSync } from "node:child_process";
@@ -71,6 +72,17 @@ function checkSystem() {
   }
 }
 
+/**
+ * "npm install --global git+..." passes that option on to the "npm install" that prepares its
+ * temporary clone. The result is a link to the clone, which npm then deletes.
+ */
+function checkGlobalInstall() {
+  const { _PACOTE_NO_PREPARE_, npm_config_global, npm_config_install_links } = process.env;
+  if (_PACOTE_NO_PREPARE_ && npm_config_global && !npm_config_install_links) {
+    throw new Error('To install Watercooler globally from Git, add the option "--install-links".');
+  }
+}
+
 /** Returns the command of the npm that started this script, or else of the one on PATH. */
 function findNpm() {
   const ownNpm = process.env.npm_execpath ?? "";
@@ -127,8 +139,10 @@ function prepareStaging() {
 
   mkdirSync(STAGING, { recursive: true });
   writeFileSync(join(STAGING, "package-lock.json"), JSON.stringify(lock));
-  for (const file of ["package.json", ".npmrc"])
+  // A user may have put a .npmrc into the clone, for example to choose a registry.
+  for (const file of ["package.json", ".npmrc"]) {
     writeFileSync(join(STAGING, file), contentOf(file));
+  }
 }
 
 async function installPackages() {
@@ -143,7 +157,9 @@ async function installPackages() {
 
   // NODE_ENV=production or the user's .npmrc could leave out the tools that build the program.
   const included = ["--include=dev", "--include=optional"];
-  const args = ["ci", ...included, "--ignore-scripts", "--no-audit", "--no-fund"];
+  // As the script "prepare", this inherits the options of commands such as "npm pack --dry-run".
+  const local = ["--no-dry-run", "--no-global"];
+  const args = ["ci", ...included, ...local, "--ignore-scripts", "--no-audit", "--no-fund"];
   const step = await runNpm({
     name: "packages",
     activity: "installing packages",
@@ -168,11 +184,12 @@ async function compileWireModules() {
   if (process.platform !== "linux" || !hasCompiler()) return;
 
   writeStamp("wires", "");
+  // "allowScripts" in package.json turns off their install scripts, and so may the user's .npmrc.
+  const allowed = ["--ignore-scripts=false", "--dangerously-allow-all-scripts"];
   const { succeeded, log } = await runNpm({
     name: "wires",
     activity: "compiling the modules for wired sensors",
-    // This runs their install scripts, which .npmrc turns off.
-    args: ["rebuild", "--ignore-scripts=false", "--no-bin-links", ...WIRE_MODULES],
+    args: ["rebuild", ...allowed, "--no-bin-links", ...WIRE_MODULES],
   });
   if (!succeeded) {
     console.error(`Wired sensors won't work, because their modules didn't compile: see ${log}.`);
@@ -219,8 +236,10 @@ function reportFailure({ code, message }) {
 
 async function setUp() {
   checkSystem();
+  checkGlobalInstall();
   await lockFolder(root);
   await installPackages();
+  if (process.argv.includes("--no-compile")) return buildProgram();
 
   const steps = [compileWireModules, buildProgram];
   const memoryBytes = Math.min(totalmem(), process.constrainedMemory() || Infinity);

@@ -20,6 +20,7 @@ const SEPARATE = [
   "long",
   "hardware",
   "install",
+  "package",
   "updates",
   "wifi",
   "arm64",

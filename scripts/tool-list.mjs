@@ -7,6 +7,11 @@ export const TOOLS = {
   "test-wifi": ["tests the Wi-Fi settings on a virtual Pi", "scripts/virtual-pi/test-wifi.mjs"],
   "test-hardware": ["tests the sensors on a virtual Pi", "scripts/virtual-pi/test-hardware.mjs"],
   "test-install": ["tests the package on a virtual Pi", "scripts/virtual-pi/test-install.mjs"],
+  "test-package": [
+    "installs the tarball and the Git address with npm",
+    "scripts/test.mjs",
+    "--package",
+  ],
   "test-updates": ["tests updates of Pis in containers", "scripts/containers/test-updates.mjs"],
   "test-arm64": ["tests a release on an emulated arm64 Pi", "scripts/virtual-pi/test-arm64.mjs"],
   "test-board": ["tests the package on an emulated Pi board", "scripts/virtual-pi/test-board.mjs"],

@@ -88,7 +88,8 @@ export async function main(): Promise<void> {
     runDemo: async (options) => {
       const { runDemo } = await import("#demo/demo");
       const program = process.argv[1] ?? "";
-      return runDemo(options, { program, stdout, stderr, signal: interrupt.signal });
+      const command = hints.typed;
+      return runDemo(options, { program, command, stdout, stderr, signal: interrupt.signal });
     },
     joinOffice: async (config, options) => {
       const { joinOffice } = await import("#daemon/join");

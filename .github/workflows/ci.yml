@@ -16,7 +16,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [check, slow, quick, oldest, newest, install]
+        stage: [check, slow, quick, oldest, newest, package, install]
     runs-on: ubuntu-latest
     timeout-minutes: 45
     # The tests need Debian's packages, and root's rights for network namespaces and loop devices.

@@ -27,10 +27,11 @@ import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
 import { gzipSync } from "node:zlib";
+import { allBundled } from "../../scripts/bundle/shipped-packages.mjs";
 import { SOURCES } from "../release/key.mjs";
 import { copyright } from "./copyright.mjs";
 import { commandsManual, configurationManual } from "./manual.mjs";
-import { allBundled, checkImports, copyModules } from "./modules.mjs";
+import { checkImports, copyModules } from "./modules.mjs";
 import {
   ARCHITECTURES,
   addRuntime,

@@ -2,20 +2,10 @@
 // documentation.
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { builtinModules } from "node:module";
-import { dirname, extname, join } from "node:path";
+import { extname, join } from "node:path";
 import { EXTERNAL } from "../../scripts/bundle/external-packages.mjs";
+import { besideBundle } from "../../scripts/bundle/shipped-packages.mjs";
 
-/** Packages that are needed for compiling only. */
-const NOT_LOADED = /^(?:nan|node-addon-api|typescript|@types\/.*)$/;
-/** Packages that are bundled into the dashboard. */
-const IN_PAGE = [
-  "@fontsource-variable/inter",
-  "@tanstack/query-core",
-  "lucide",
-  "minisearch",
-  "preact",
-  "uplot",
-];
 /** Types, source maps, sources and texts. The licences are in the copyright file. */
 const DROPPED_ENDS = new Set([
   ...[".ts", ".mts", ".cts", ".map", ".tsbuildinfo", ".flow", ".md", ".markdown", ".txt", ".yml"],
@@ -30,52 +20,6 @@ const DROPPED_FOLDERS = new Set([
 const DROPPED_PLACES = /node_modules\/(?:i2c-bus\/build|epoll\/build)$/;
 const DROPPED_FILES =
   /^(?:\.|index\.min\.js|test\.js|licen[cs]e|copying|changelog|readme|authors|history|makefile)/i;
-
-const manifestOf = (folder) => JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
-
-/** The folder of the package `name`, as Node.js finds it from `from`, or undefined. */
-function resolve(name, from) {
-  for (let at = from; ; at = dirname(at)) {
-    const folder = join(at, "node_modules", name);
-    if (existsSync(join(folder, "package.json"))) return folder;
-    if (at === "." || at === "/") return undefined;
-  }
-}
-
-/** The folders of these packages and of all their dependencies, sorted. */
-function closure(names) {
-  const found = new Set();
-  const visit = (name, from, need) => {
-    if (NOT_LOADED.test(name)) return;
-    const folder = resolve(name, from);
-    if (folder === undefined && need === "optional") return;
-    if (folder === undefined)
-      throw new Error(`${from} needs the package "${name}", which is not installed`);
-    if (found.has(folder)) return;
-    found.add(folder);
-    const { dependencies = {}, optionalDependencies = {} } = manifestOf(folder);
-    for (const needed of Object.keys(dependencies)) {
-      visit(needed, folder, needed in optionalDependencies ? "optional" : "needed");
-    }
-    for (const needed of Object.keys(optionalDependencies)) visit(needed, folder, "optional");
-  };
-  for (const name of names) visit(name, ".", "needed");
-  return [...found].sort();
-}
-
-/** The project's direct dependencies. */
-function direct() {
-  const { dependencies, optionalDependencies } = manifestOf(".");
-  return Object.keys({ ...dependencies, ...optionalDependencies });
-}
-
-const isExternal = (name) => EXTERNAL.includes(name);
-
-/** The folders of all packages outside the bundle. */
-export const besideBundle = () => closure(direct().filter(isExternal));
-
-/** The folders of all packages that we ship, inside and outside the bundle. */
-export const allBundled = () => closure([...direct(), ...IN_PAGE]);
 
 function copyFiles(from, to) {
   for (const entry of readdirSync(from, { withFileTypes: true })) {
@@ -105,7 +49,7 @@ export function checkImports(program) {
   const builtin = new Set(builtinModules);
   for (const file of readdirSync(app).filter((name) => name.endsWith(".js"))) {
     for (const [, name] of readFileSync(join(app, file), "utf8").matchAll(bare)) {
-      if (builtin.has(name) || !isExternal(name)) continue;
+      if (builtin.has(name) || !EXTERNAL.includes(name)) continue;
       if (existsSync(join(program, "node_modules", name))) continue;
       throw new Error(`${file} imports "${name}", which is missing in the package`);
     }

@@ -98,7 +98,8 @@ export function appImage(work) {
   const folder = join(work, "app");
   const program = join(folder, "watercooler");
   const { files } = JSON.parse(readFileSync("package.json", "utf8"));
-  for (const path of ["package.json", ...files, ...productionModules()]) {
+  const included = files.filter((path) => !path.startsWith("!"));
+  for (const path of ["package.json", ...included, ...productionModules()]) {
     cpSync(path, join(program, path), { recursive: true, dereference: true });
   }
   copyFileSync(process.execPath, join(folder, "node"));

@@ -52,6 +52,8 @@ export interface CommandHints {
   readonly isPackage: boolean;
   /** How the dashboard spells commands. For a clone, they are meant to be run in its folder. */
   readonly program: Program;
+  /** How to start the program again from the same folder. It may contain a path. */
+  readonly typed: string;
   /** Adapts a text about this machine's node, whose commands need no sudo. */
   local(text: string): string;
   /** Adapts a text about any Pi. Commands with sudo are meant for an installed Pi, and are kept. */

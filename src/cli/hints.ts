@@ -29,6 +29,7 @@ const HINT = new RegExp(
 export const AS_WRITTEN: CommandHints = {
   isPackage: true,
   program: INSTALLED_PROGRAM,
+  typed: "watercooler",
   local: (text) => text,
   office: (text) => text,
 };
@@ -59,9 +60,11 @@ export function hintsFor({ argv: [, path = "", ...args], cwd, env }: Invocation)
     return `${program} ${command}${folder}`;
   };
 
+  const withoutPath = path.includes("/node_modules/") ? "watercooler" : "node bin/watercooler.js";
   return {
     isPackage: false,
-    program: PROGRAMS.find((known) => known === program) ?? "node bin/watercooler.js",
+    program: PROGRAMS.find((known) => known === program) ?? withoutPath,
+    typed: program,
     local: (text) => text.replace(HINT, (_hint, _sudo, command, rest) => respell(command, rest)),
     office: (text) =>
       text.replace(HINT, (hint, sudo, command, rest) => (sudo ? hint : respell(command, rest))),
@@ -69,7 +72,11 @@ export function hintsFor({ argv: [, path = "", ...args], cwd, env }: Invocation)
 }
 
 function programAsTyped(path: string, cwd: string): string {
-  // npx and "npm link" start the program through a symbolic link named after the package.
+  // npx has installed a tarball or a Git address in its cache. "npx watercooler" wouldn't find that
+  // copy, and would offer to download an unrelated package with the same name.
+  if (path.includes("/_npx/")) return forShell(path);
+
+  // npm starts the program through a symbolic link named after the package.
   if (path.endsWith("/.bin/watercooler")) return "npx watercooler";
   if (basename(path) === "watercooler") return "watercooler";
 

@@ -78,6 +78,8 @@ export interface DemoOptions extends NamedColumns {
 export interface DemoPorts {
   /** The path of `watercooler`, which also runs the nodes. */
   readonly program: string;
+  /** What the user types to start the program, such as "npx watercooler". */
+  readonly command: string;
   readonly signal: AbortSignal;
   stdout(text: string): void;
   stderr(text: string): void;
@@ -308,7 +310,7 @@ function makeFolder(): string | undefined {
 
 function printReady(
   { onReady, recording }: DemoOptions,
-  { program, stdout }: DemoPorts,
+  { command, stdout }: DemoPorts,
   { folder, port }: { readonly folder: string; readonly port: number },
   nodes: readonly PiProcess[],
 ): void {
@@ -320,8 +322,6 @@ function printReady(
     return onReady({ dashboard, nodes: listed, administrator: DEMO_ADMINISTRATOR, data: folder });
   }
 
-  // In a clone of the repository, there is no command "watercooler".
-  const command = program.endsWith(".js") ? "node bin/watercooler.js" : "watercooler";
   const count = addresses.length === 1 ? "1 Pi" : `${addresses.length} Pis`;
   const source = recording ? `readings from ${recording.join(", ")}` : "simulated sensors";
   const messages = recording ? "" : "The office's notifications will appear here. ";

@@ -6,6 +6,7 @@ import { hintsFor } from "#cli/hints";
 import { problemList } from "#cli/problem-line";
 
 const CLONE = "/home/ana/w/bin/watercooler.js";
+const IN_NPX_CACHE = "/home/ana/.npm/_npx/0f3c/node_modules/.bin/watercooler";
 const JOIN = "run sudo watercooler join CODE";
 
 const hintsOf = (...words: string[]) =>
@@ -16,6 +17,8 @@ test("hints name the program as it was started", () => {
     [CLONE, "node bin/watercooler.js"],
     ["/my code/bin/watercooler.js", "node '/my code/bin/watercooler.js'"],
     ["/usr/local/bin/watercooler", "watercooler"],
+    ["/home/ana/w/node_modules/.bin/watercooler", "npx watercooler"],
+    [IN_NPX_CACHE, IN_NPX_CACHE],
     ["/usr/lib/watercooler/bin/watercooler.js", "sudo watercooler"],
   ] as const) {
     assert.equal(hintsOf(path).local(JOIN), `run ${typed} join CODE`);

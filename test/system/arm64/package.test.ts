@@ -11,7 +11,7 @@ const PROGRAM = "/usr/lib/watercooler";
 const TARGET = "/v1/targets/lab/temperature";
 /** The guest has no I2C bus and no GPIO, so the service does not load these modules. */
 const LOAD_MODULES = `
-for (const name of ["i2c-bus", "onoff", "bme280-sensor"]) require(name);
+for (const name of ["i2c-bus", "onoff"]) require(name);
 new (require("epoll").Epoll)(() => {}).close();
 console.log(require("node:fs").readFileSync("/proc/self/maps", "utf8"));
 `;

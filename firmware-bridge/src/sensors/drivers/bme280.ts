@@ -17,7 +17,6 @@ import {
   waitForChip,
 } from "../../buses/i2c/driver.ts";
 import { hexOf, type I2cBus } from "../../buses/i2c/port.ts";
-import { nativeModule } from "../../buses/native-module.ts";
 import { rounded } from "../filters/filter-stages.ts";
 import type { Measurement, PolledDriver } from "../polled-sensor.ts";
 
@@ -162,7 +161,7 @@ let Package: typeof BME280 | undefined;
  * module. The constructor also sets the register numbers, so we supply those that are needed.
  */
 async function createPackageSensor(i2cAddress: number, i2cBus: PackageBus): Promise<BME280> {
-  Package ??= (await nativeModule("bme280-sensor", () => import("bme280-sensor"))).default;
+  Package ??= (await import("bme280-sensor")).default;
   return Object.assign(Object.create(Package.prototype), {
     i2cAddress,
     i2cBus,
