@@ -158,7 +158,7 @@ export async function runDemo(options: DemoOptions, deps: DemoPorts): Promise<nu
     const printNotification = (message: string) => {
       if (options.onReady === undefined) deps.stdout(`Notification: ${message}\n`);
     };
-    const simulationPorts = { program, stdout: printNotification, stderr, signal: ended.signal };
+    const simulationPorts = { ...deps, stdout: printNotification, stderr, signal: ended.signal };
     const started = recording
       ? playRecording(nodes, recording, ended.signal)
       : startSimulation(nodes, day, simulationPorts);

@@ -47,8 +47,8 @@ async function startBot(context: TestContext, create: (node: IntegrationContext)
     questions.push(text);
     done();
   });
-  bot.start();
-  context.after(() => bot.stop());
+  bot.start?.();
+  context.after(() => bot.stop?.());
   await until("the bot is connected", () => bot.isConnected());
   return { bot, questions, warnings, logged };
 }
