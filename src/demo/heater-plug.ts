@@ -30,6 +30,8 @@ export async function addHeater(pi: PiProcess, ended: AbortSignal): Promise<void
     name: "Heater",
     kind: "heating",
     room: HEATER.room,
+    // This plug has no meter, so the report estimates its energy.
+    watts: 1_500,
     // Without minimum times, the heater reacts immediately when a visitor tries it.
     min_run_time: "0s",
     min_off_time: "0s",

@@ -10,6 +10,7 @@ import { demoFeature } from "./feature.ts";
 import { DemoNetworks, rememberHosts, VISITOR } from "./network.ts";
 import { AIR_CONDITIONER, HEATER } from "./offices/small.ts";
 import { demoParameters } from "./overlay-parameters.ts";
+import { writePastReport } from "./past-report.ts";
 import { demoRadio } from "./radio.ts";
 
 /** Returns the ports (dependencies) to run the daemon with. */
@@ -36,6 +37,9 @@ export function piOptions(demo: DemoChannel, config: Config, clock: Clock, board
       actuators: [HEATER.id, AIR_CONDITIONER.id],
     },
     moreFeatures: [demoFeature(demo)],
-    writeFirstRows: (context) => rememberHosts(context, network),
+    writeFirstRows: (context) => {
+      rememberHosts(context, network);
+      writePastReport(context, network);
+    },
   } satisfies Partial<RunPorts>;
 }

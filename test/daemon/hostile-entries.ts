@@ -186,8 +186,21 @@ export function hostileEntries(
       },
     ],
     "report-terms": [
-      pick(["week", "half-life", "limits/lab", "kinds/lab", `kinds/${name()}`, "sensors/lab"]),
+      pick([
+        "week",
+        "half-life",
+        "price",
+        `watts/${device}`,
+        "limits/lab",
+        "kinds/lab",
+        `kinds/${name()}`,
+        "sensors/lab",
+      ]),
       { changes: [{ fromMs: now, json: pick(["1", "null", "[]", "{}"]) }] },
+    ],
+    "head-count": [
+      `${new Date(now).toISOString().slice(0, 7)}/0`,
+      { building: pick(["", name()]), room: name(), days: [{ day: pick([0, 1, 31]), people: 3 }] },
     ],
     history: [pick(TIERS), spans],
     "older-history": [`hour/1/${id}`, spans],

@@ -8,6 +8,7 @@ import { ACTUATOR_KINDS, type ActuatorKind } from "#base/readings/actuator";
 import { type FailSafe, mustStopAlone } from "#base/readings/fail-safe";
 import { suchAs } from "#base/settings/mistake";
 import {
+  between,
   durationText,
   flag,
   httpUrl,
@@ -34,6 +35,8 @@ import { nameCommands, namePlug, nameUrls } from "./hardware.ts";
 function safetyLimit(description: string) {
   return v.exactOptional(v.pipe(durationText("0s", "7d"), v.description(description), toMillis));
 }
+
+export const applianceWatts = between(1, 100_000, suchAs("a number of watts", "1500"));
 
 export const actuatorSettings = {
   kind: v.pipe(
@@ -65,6 +68,11 @@ export const actuatorSettings = {
   min_off_time: safetyLimit(
     "The shortest time that the actuator stays off after being switched off, which " +
       "protects compressors. The defaults are the same as for `min_run_time`.",
+  ),
+  watts: optional(
+    applianceWatts,
+    "The power that the appliance uses while it is on. If the device has no meter, the report " +
+      "uses this to estimate the appliance's energy.",
   ),
 };
 

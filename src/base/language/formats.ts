@@ -86,6 +86,17 @@ export class Formats {
     return this.formatNumber(value, decimals, { useGrouping: false });
   }
 
+  /** Formats an amount of money with the usual decimals of its currency, such as "€12.30". */
+  money(amount: number, currency: string): string {
+    const locale = this.locale ?? this.wordsLocale;
+    const options = { style: "currency", currency, numberingSystem: "latn" } as const;
+    const format = cached(
+      `money ${locale} ${currency}`,
+      () => new Intl.NumberFormat(locale, options),
+    );
+    return format.format(amount);
+  }
+
   get has12Hours(): boolean {
     const { locale } = this;
     if (locale === undefined) return false;

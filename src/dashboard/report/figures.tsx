@@ -10,8 +10,10 @@ import { PastRoom } from "../history/past-room.tsx";
 import { type Option, Select } from "../parts/controls.tsx";
 import { compareNames, roomText } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
+import { HeadCounts } from "./head-counts.tsx";
 import { HeatMap, shownHours, WeekChart } from "./heat-map.tsx";
 import { fieldOf, ORDERS, type ReportOrder, ROOMS_ID, RoomsLink, rankOf } from "./room-order.tsx";
+import { Warnings } from "./warnings.tsx";
 
 /** "use" is the share of the time that a room was in use, and "data" the share with readings. */
 const COLUMNS = [
@@ -23,10 +25,14 @@ const COLUMNS = [
   "heating_h",
   "cooling_h",
   "energy_kwh",
+  "estimated_kwh",
+  "cost",
   "booked_h",
   "data",
 ] as const;
 type Column = (typeof COLUMNS)[number];
+
+const ESTIMATE_MARK = "≈\u00a0";
 
 /** For each column of hours, the field that says for how many of them the room was empty. */
 const EMPTY_PARTS: Partial<Record<Column, Extract<keyof ReportFigures, `${string}_empty_h`>>> = {
@@ -58,8 +64,9 @@ export function Figures({ report, presentRooms }: FiguresProps) {
   // An order is the name of a field, with a leading "-" if the highest value comes first.
   const [order, setOrder] = useQueryChoice<ReportOrder | "name">("sort", ORDERS, "name");
 
-  const columns = COLUMNS.filter((column) => report.office[column] !== null);
-  const orders = ORDERS.filter((option) => report.office[fieldOf(option)] !== null).map(
+  const isKnown = (field: keyof ReportFigures) => (report.office[field] ?? null) !== null;
+  const columns = COLUMNS.filter(isKnown);
+  const orders = ORDERS.filter((option) => isKnown(fieldOf(option))).map(
     (option): Option<typeof order> => [option, t(`orders.${option}`)],
   );
 
@@ -83,7 +90,7 @@ export function Figures({ report, presentRooms }: FiguresProps) {
       {hasUse && <td class="when">{figures && <HeatMap figures={figures} {...axes} />}</td>}
       {columns.map((column) => (
         <td key={column} class={column} data-label={t(`columns.${column}`)}>
-          {figures && <Figure figures={figures} column={column} />}
+          {figures && <Figure figures={figures} column={column} currency={report.currency} />}
         </td>
       ))}
     </>
@@ -98,7 +105,7 @@ export function Figures({ report, presentRooms }: FiguresProps) {
               <dt>{t(`columns.${column}`)}</dt>
               <dd>
                 <RoomsLink order={column === "data" ? column : `-${column}`}>
-                  <Figure figures={report.office} column={column} />
+                  <Figure figures={report.office} column={column} currency={report.currency} />
                 </RoomsLink>
               </dd>
             </div>
@@ -106,6 +113,8 @@ export function Figures({ report, presentRooms }: FiguresProps) {
         </dl>
         {hasUse && <WeekChart figures={report.office} {...axes} />}
       </div>
+      <HeadCounts report={report} />
+      <Warnings report={report} />
       <section class="panel by-room" id={ROOMS_ID} tabindex={-1}>
         <h3>{tCommon("allRooms")}</h3>
         <label class="note">
@@ -146,10 +155,16 @@ export function Figures({ report, presentRooms }: FiguresProps) {
   );
 }
 
-function Figure({ figures, column }: { figures: ReportFigures; column: Column }) {
+interface FigureProps {
+  readonly figures: ReportFigures;
+  readonly column: Column;
+  readonly currency: ReportDocument["currency"];
+}
+
+function Figure({ figures, column, currency }: FigureProps) {
   const { format } = useLocale();
   const t = useTexts("report");
-  const value = figures[column];
+  const value = figures[column] ?? null;
   if (value === null) return <span class="unknown">–</span>;
   if (column === "use" || column === "data")
     return <span style={{ "--share": value }}>{Math.round(100 * value)}&nbsp;%</span>;
@@ -166,7 +181,21 @@ function Figure({ figures, column }: { figures: ReportFigures; column: Column })
     );
   }
 
-  const unit = column === "energy_kwh" ? "kWh" : "h";
+  if (column === "cost") {
+    const money = (amount: number) => format.formats.money(amount, currency ?? "XXX");
+    const estimate = figures.estimated_cost ?? 0;
+    return (
+      <span class={value === 0 ? "zero" : undefined}>
+        {estimate > 0 && ESTIMATE_MARK}
+        {money(value)}{" "}
+        {estimate > 0 && estimate < value && (
+          <small class="estimate">{t("estimatedPart", { amount: money(estimate) })}</small>
+        )}
+      </span>
+    );
+  }
+
+  const unit = column.endsWith("_kwh") ? "kWh" : "h";
   const text = (amount: number) =>
     `${format.number(amount, Number.isInteger(amount) ? 0 : 1)}\u00a0${unit}`;
   const emptyField = EMPTY_PARTS[column];
@@ -174,6 +203,7 @@ function Figure({ figures, column }: { figures: ReportFigures; column: Column })
   const empty = rounded((emptyField && figures[emptyField]) ?? 0);
   return (
     <span class={total === 0 ? "zero" : DISCOMFORT_TONES[column]}>
+      {column === "estimated_kwh" && ESTIMATE_MARK}
       {text(total)} {empty > 0 && <small>{t("empty", { hours: text(empty) })}</small>}
     </span>
   );

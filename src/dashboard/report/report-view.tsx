@@ -13,6 +13,7 @@ import type { CalendarPeriod } from "#base/time/period";
 import { localDate } from "#base/time/week";
 import type { ReportDocument } from "#office/report/schemas";
 import { alertSentences } from "#office/report/shared/alert-sentences";
+import { unpricedSentences } from "#office/report/shared/cost-sentences";
 import { figureSentences } from "#office/report/shared/findings";
 import { parseReportPeriod } from "#office/report/shared/period";
 import { floorKey, floorsCalled } from "#office/rooms/shared/floor-key";
@@ -33,7 +34,9 @@ import { roomText } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { isBehind } from "./alert-lag.ts";
 import { Figures, type FiguresProps } from "./figures.tsx";
+import { HeadCounts } from "./head-counts.tsx";
 import { FINDING_ORDERS, RoomsLink } from "./room-order.tsx";
+import { Warnings } from "./warnings.tsx";
 
 const LENGTHS = ["week", "month"] as const;
 
@@ -207,11 +210,14 @@ function Contents({ report, presentRooms }: FiguresProps) {
     rooms: found.rooms.map((room) => ({ ...room, name: roomText(room.room, room.name) })),
   }));
   const sentences = figureSentences({ ...report, findings }, format.formats);
-  if (!report.office.data) {
+  const { data, energy_kwh, estimated_kwh = null } = report.office;
+  if (!data && estimated_kwh === null) {
     return (
       <>
         <CriticalAlerts report={report} />
         <EmptyState icon="report" title={sentences.join(" ")} />
+        <HeadCounts report={report} />
+        <Warnings report={report} />
       </>
     );
   }
@@ -228,12 +234,20 @@ function Contents({ report, presentRooms }: FiguresProps) {
     );
   });
 
+  const lacksPrice = report.currency === null && (energy_kwh ?? estimated_kwh) !== null;
+  const notes = [
+    ...unpricedSentences(report, format.formats),
+    ...(estimated_kwh === null ? [] : [tReport("estimates")]),
+    ...(lacksPrice ? [tReport("noPrice")] : []),
+    ...limitSentences(report.rooms, format),
+    tReport("method"),
+  ];
   return (
     <>
       <CriticalAlerts report={report} />
       <ol class="findings">{items}</ol>
       <Figures report={report} presentRooms={presentRooms} />
-      <p class="note">{[...limitSentences(report.rooms, format), tReport("method")].join(" ")}</p>
+      <p class="note">{notes.join(" ")}</p>
     </>
   );
 }

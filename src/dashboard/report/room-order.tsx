@@ -24,6 +24,8 @@ export const ORDERS = [
   "-cooling_h",
   "-cooling_empty_h",
   "-energy_kwh",
+  "-estimated_kwh",
+  "-cost",
   "-booked_h",
   "-booked_empty_h",
   "data",
@@ -52,7 +54,7 @@ export function fieldOf(order: ReportOrder): FieldOf<ReportOrder> {
 
 /** Returns a room's sort rank. Higher ranks come first, and rooms without the figure come last. */
 export function rankOf(room: ReportFigures, order: ReportOrder): number {
-  const value = room[fieldOf(order)];
+  const value = room[fieldOf(order)] ?? null;
   if (value === null) return Number.MIN_SAFE_INTEGER;
   return order.startsWith("-") ? value : -value;
 }

@@ -108,6 +108,8 @@ export interface Copyable {
 /** Stores a node's data across restarts. All calls are synchronous, as in better-sqlite3. */
 export interface Store {
   load(): Snapshot;
+  /** Returns the metadata of `load` without reading the entries. */
+  meta(): Snapshot["meta"];
   commit(batch: Batch, durability: Durability): Result<void, StoreFailure>;
   state(): StoreState;
   close(): void;

@@ -57,8 +57,12 @@ export class Rows {
     return this.statements.changes.get() ?? 0;
   }
 
+  meta(): Snapshot["meta"] {
+    return Object.fromEntries(this.statements.meta.all().map(({ key, value }) => [key, value]));
+  }
+
   load(): Snapshot {
-    const { origins, entries, peers, meta } = this.statements;
+    const { origins, entries, peers } = this.statements;
     const byNumber = new Map<number, StoredEntry[]>();
     const listed = origins.all().map(({ number, origin, coverage }) => {
       const list: StoredEntry[] = [];
@@ -79,7 +83,7 @@ export class Rows {
         addresses: JSON.parse(row.addresses) as Address[],
         lastConnectedWallMs: row.last_linked_wall_ms,
       })),
-      meta: Object.fromEntries(meta.all().map(({ key, value }) => [key, value])),
+      meta: this.meta(),
     };
   }
 

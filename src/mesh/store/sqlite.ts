@@ -73,6 +73,10 @@ export class SqliteStore implements Store, Copyable {
     return this.connection.rows.load();
   }
 
+  meta(): Snapshot["meta"] {
+    return this.connection.rows.meta();
+  }
+
   /**
    * Writes a batch. A "durable" commit waits for the disk, whereas a power cut can lose a "batched"
    * one. `batch.scrub` also erases the traces of deleted data from the WAL, or from the whole

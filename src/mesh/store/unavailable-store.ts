@@ -109,6 +109,10 @@ export class UnavailableStore implements Store, Copyable {
     return this.store?.load() ?? this.snapshot;
   }
 
+  meta(): Snapshot["meta"] {
+    return this.store?.meta() ?? this.snapshot.meta;
+  }
+
   commit(batch: Batch, durability: Durability): Result<void, StoreFailure> {
     this.store ??= this.tryToOpen();
     return this.store?.commit(batch, durability) ?? err(this.failure);

@@ -17,6 +17,7 @@ import {
   passwordTable as devicePasswordTable,
   deviceTable,
   successorTable,
+  wattsTable,
 } from "../devices/tables.ts";
 import { labelTable, phoneTable } from "../network/tables.ts";
 import { nodeName } from "../nodes/node-views.ts";
@@ -54,6 +55,7 @@ const PART_OF_ROOM: Presentation<{ readonly room: string }> = {
 export const EDITED_TABLES: readonly EditedTable[] = [
   present(deviceTable, { nameOf: nameDevice }),
   present(devicePasswordTable, { nameOf: nameDevice }),
+  present(wattsTable, { nameOf: nameDevice }),
   present(roomTable, { nameOf: nameRoom }),
   // The positions of rooms on floor plans.
   present(placeTable, { nameOf: nameRoom, roomOf: (room) => room }),

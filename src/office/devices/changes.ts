@@ -5,6 +5,7 @@ import type { Change } from "#base/change";
 import { takePassword } from "#firmware-bridge/actuators/url-password";
 import { parseDevice } from "#firmware-bridge/catalogue";
 import type { Replica } from "#mesh/protocol/replica/replica";
+import { separateWatts } from "./appliance-watts.ts";
 import { type Device, isDeletedDevice, officeDevices } from "./devices.ts";
 import type { DeviceSettings } from "./schemas.ts";
 import { tidySettings } from "./shared/device-kinds.ts";
@@ -25,11 +26,13 @@ export const RESERVED_DEVICE_IDS: readonly string[] = ["new", "constructor", "pr
  * and written to the audit log.
  */
 export function enteredDeviceChanges(
+  replica: Replica,
   id: string,
   entered: DeviceSettings,
   enteredPassword: string | null | undefined,
 ): Change[] {
-  const settings: Record<string, unknown> = { ...tidySettings(entered) };
+  const separated = separateWatts(replica, id, entered);
+  const settings: Record<string, unknown> = { ...tidySettings(separated.settings) };
   let password = enteredPassword;
   for (const [name, value] of Object.entries(entered)) {
     const login = name.endsWith("_url") ? takePassword(String(value)) : undefined;
@@ -40,9 +43,9 @@ export function enteredDeviceChanges(
   }
 
   const change = deviceTable.change(id, toStoredSettings(settings as DeviceSettings));
-  return password === undefined
-    ? [change]
-    : [change, passwordTable.change(id, password ?? undefined)];
+  const changes = [change, ...separated.changes];
+  if (password === undefined) return changes;
+  return [...changes, passwordTable.change(id, password ?? undefined)];
 }
 
 /**

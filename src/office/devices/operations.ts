@@ -7,6 +7,7 @@ import { list, textParameter } from "#feature/fields";
 import { encodedJson, type Operation, operation, Refused } from "#feature/operation";
 import { nodesFeature } from "../nodes/feature.ts";
 import { knownNode, NO_SUCH_NODE, nodeParams } from "../nodes/operations.ts";
+import { shownSettings } from "./appliance-watts.ts";
 import { officeDevices } from "./devices.ts";
 import { pinsOf } from "./resource-conflicts.ts";
 import {
@@ -16,7 +17,6 @@ import {
   platformSchema,
 } from "./schemas.ts";
 import type { Devices } from "./served-devices.ts";
-import { toApiSettings } from "./stored-settings.ts";
 
 export const hardwareOperations: readonly Operation<Devices>[] = [
   operation({
@@ -30,7 +30,7 @@ export const hardwareOperations: readonly Operation<Devices>[] = [
       Object.fromEntries(
         [...officeDevices(context.replica)].map(([id, device]) => [
           id,
-          toApiSettings(device.settings),
+          shownSettings(context.replica, device),
         ]),
       ),
   }),

@@ -26,6 +26,7 @@ export const DEVICE_REFERENCES: readonly Reference[] = [
     ),
   },
   parts(tables.passwordTable, ["device"], (device) => ({ device })),
+  parts(tables.wattsTable, ["device"], (device) => ({ device })),
   ...records(["pi"], tables.successorTable),
   ...records(["device", "room", "measurement"], tables.sampleTable, tables.sharedSamplesTable),
   ...records(["device", "pi"], tables.discoveredTable),

@@ -76,6 +76,23 @@ export function hostViews(
 }
 
 /**
+ * Returns only the hosts with these MAC addresses, which is cheaper than `hostViews`. A host that
+ * has left may still list an IP address that another host has taken since.
+ */
+export function viewsOfHosts(
+  context: Pick<NodeContext, "replica" | "self" | "clock">,
+  macs: Iterable<string>,
+  awayAfterMs: Millis,
+): readonly HostView[] {
+  const coverage = new Coverage(context);
+  const byMac = reportsByMac(context.replica);
+  return [...macs].map((mac) => {
+    const decision = decideHostState(byMac.get(mac) ?? [], coverage, awayAfterMs);
+    return buildHostView(mac, decision, () => true);
+  });
+}
+
+/**
  * Decides a host's state from its reports, which must be sorted newest first. The host is here if
  * any online Pi says so. It is only gone if a Pi that is still scanning says so in a report of the
  * latest version, because the host may have turned up elsewhere since an older one.

@@ -9,7 +9,7 @@ import { nodeName } from "../nodes/node-views.ts";
 import { officeWallMs } from "../nodes/office-clock.ts";
 import { Coverage, membersBySubnet } from "./coverage.ts";
 import { firstSeenOf } from "./first-seen.ts";
-import { type HostView, hostViews, type PresenceSpans } from "./mac-to-ip-map.ts";
+import { type HostView, hostViews, type PresenceSpans, viewsOfHosts } from "./mac-to-ip-map.ts";
 import { deviceNames } from "./names.ts";
 import type { OfficeNetworks } from "./office-networks.ts";
 import { ownersByMac, requestedNames } from "./owners.ts";
@@ -123,6 +123,17 @@ export class Network {
     return (
       this.scan.isShared(mac) || this.views().some((host) => host.mac === mac && host.isShared)
     );
+  }
+
+  /** Like `views`, but only builds the phones and laptops that are registered to people. */
+  ownedViews(): readonly HostView[] {
+    const owners = ownersByMac(this.context.replica);
+    const reporters = this.sightings.reporters().map((reporter) => ({
+      ...reporter,
+      hosts: reporter.hosts.filter(({ mac }) => owners.has(mac)),
+    }));
+    const seenByPis = viewsOfHosts(this.context, owners.keys(), this.spans().awayAfterMs);
+    return withReportedHosts(seenByPis, reporters);
   }
 
   /** Returns the hosts as the Pis and reporters see them, without owners and given names. */

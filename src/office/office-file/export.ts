@@ -5,8 +5,8 @@ import { type Values, withValue } from "#base/settings/values";
 import { officeSchema } from "#config/office-schema";
 import type { FeatureContext } from "#feature/feature";
 import { calendarTable } from "../calendars/tables.ts";
+import { shownSettings } from "../devices/appliance-watts.ts";
 import { officeDevices } from "../devices/devices.ts";
-import { toApiSettings } from "../devices/stored-settings.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { piName } from "../nodes/shared/pi-name.ts";
 import { roomsFeature } from "../rooms/feature.ts";
@@ -22,9 +22,9 @@ import { settingsDocument } from "../settings/view.ts";
 export function exportOffice(context: FeatureContext): Values {
   const { replica, use } = context;
   const pis = use(nodesFeature).list();
-  const devices = [...officeDevices(replica).values()].map(({ id, pi, settings }) => [
-    id,
-    { ...toApiSettings(settings), node: piName(pis, pi) },
+  const devices = [...officeDevices(replica).values()].map((device) => [
+    device.id,
+    { ...shownSettings(replica, device), node: piName(pis, device.pi) },
   ]);
 
   return {

@@ -4,8 +4,9 @@
 // person's building stays unknown. A router that reports hosts can also name their building itself.
 
 import type { NodeId } from "#base/id";
+import type { NodeContext } from "#mesh/node-context";
 import type { Replica } from "#mesh/protocol/replica/replica";
-import { membersBySubnet } from "../network/coverage.ts";
+import { Coverage, membersBySubnet } from "../network/coverage.ts";
 import type { HostView } from "../network/mac-to-ip-map.ts";
 import { nodeRoom } from "../nodes/node-views.ts";
 import { buildingCalled } from "../rooms/shared/places.ts";
@@ -44,12 +45,35 @@ export function withBuildings(
   });
 }
 
+/** Returns the buildings that have a network of their own, which a Pi is scanning now. */
+export function findScannedBuildings(
+  context: Pick<NodeContext, "replica" | "self" | "clock">,
+  rooms: readonly KnownRoom[],
+): readonly string[] {
+  const { replica } = context;
+  const buildings = new Map(rooms.map(({ room, building }) => [room, building]));
+  if (new Set(buildings.values()).size < 2) return [];
+
+  const coverage = new Coverage(context);
+  const members = [...membersBySubnet(replica).values()].flat();
+  return members
+    .filter(({ pi, subnet }) => coverage.isScanning(pi, subnet))
+    .flatMap(({ pi, subnet }) => {
+      const pis = findPisInNetwork({ subnet, seenBy: [pi] }, replica);
+      const [building, ...others] = new Set(pis.map((id) => buildings.get(nodeRoom(replica, id))));
+      return building === undefined || others.length > 0 ? [] : [building];
+    });
+}
+
 /**
  * Returns the Pis in a host's network. Two buildings can both use a range such as 192.168.1.0/24,
  * so a Pi must also have the same router as a Pi that saw the host, unless its router is unknown. A
  * Pi with the role "left" no longer has an address in the subnet.
  */
-function findPisInNetwork({ subnet = "", seenBy }: HostView, replica: Replica): readonly NodeId[] {
+function findPisInNetwork(
+  { subnet = "", seenBy }: Pick<HostView, "subnet" | "seenBy">,
+  replica: Replica,
+): readonly NodeId[] {
   const members = membersBySubnet(replica).get(subnet) ?? [];
   const observers = members.filter(({ pi }) => seenBy.includes(pi));
   const routers = new Set(observers.map(({ routerMac }) => routerMac));

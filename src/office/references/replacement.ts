@@ -6,6 +6,7 @@ import { refusal } from "#base/problems/refusals";
 import { Refused } from "#feature/operation";
 import type { Requirement, User } from "#feature/reference";
 import { parseDevice, roleSettingsOf } from "#firmware-bridge/catalogue";
+import { inheritWatts } from "../devices/appliance-watts.ts";
 import type { Device } from "../devices/devices.ts";
 import { deviceOfSensor } from "../devices/shared/device-id.ts";
 import type { StoredDeviceSettings } from "../devices/stored-settings.ts";
@@ -35,6 +36,7 @@ export function planReplacement(old: Device, successor: Device, layout: OfficeLa
   const users = listUsers(context, "all").filter((user) => namesDevice(user, old.id));
   const changes = [
     deviceTable.change(successor.id, settings),
+    ...inheritWatts(context.replica, old, successor),
     ...users.flatMap((user) => user.redirect?.(translate) ?? []),
     // The removal comes last, so that the request can be repeated after a crash.
     deviceTable.change(old.id),

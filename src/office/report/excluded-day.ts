@@ -36,6 +36,8 @@ export const FLAGS_BY_KIND: ReadonlyMap<string, number> = new Map<Kind, number>(
   ["cooling", KNOWN.cooling | WAS.cooling],
   ["energy", KNOWN.energy],
   ["power", KNOWN.energy],
+  // An actuator's state sets no flag, and only counts for `RoomDay.unmetered`.
+  ["relay", 0],
 ]);
 const DAY_MINUTES = DAY_MS / MINUTE_MS;
 
@@ -111,7 +113,8 @@ export function correctDay(
 
   const replacesTemperature = replaced.some((mask) => (mask & KNOWN.temperature) !== 0);
   const { temperatures } = replacesTemperature ? coarse : saved;
-  return { runs: runsOf(flags), wh, meters, temperatures };
+  const { unmetered } = changed.some(([, kind]) => kind === "relay") ? coarse : saved;
+  return { runs: runsOf(flags), wh, meters, unmetered, temperatures };
 }
 
 /** Expands a day's runs into the flags of each minute, starting at midnight. */

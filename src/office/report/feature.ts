@@ -1,5 +1,5 @@
-// The report feature summarises the use, air quality, heating and energy of the rooms over a week
-// or a month.
+// The report feature summarises a week or a month: its alerts, how many people were in, and the use,
+// air quality, heating, energy and cost of the rooms.
 //
 // Each Pi computes reports from the history, and saves a compact summary of each room's day. One Pi
 // records when the relevant settings change, so that a later change doesn't alter a finished day.
@@ -9,6 +9,8 @@
 import type { Feature } from "#feature/feature";
 import { records } from "#feature/reference";
 import { chartOperations } from "../history/operations.ts";
+import { HeadCounter } from "./head-counts/counter.ts";
+import { headCountTable } from "./head-counts/tables.ts";
 import { reportOperations } from "./operations.ts";
 import { Reports } from "./reports.ts";
 import * as schemas from "./schemas.ts";
@@ -16,9 +18,15 @@ import { settingHistoryTable } from "./tables.ts";
 
 export const reportFeature: Feature<Reports> = {
   tag: "History and reports",
-  tables: [settingHistoryTable],
-  references: records(["device", "room", "floor", "pi"], settingHistoryTable),
+  tables: [settingHistoryTable, headCountTable],
+  references: [
+    ...records(["device", "room", "floor", "pi"], settingHistoryTable),
+    ...records(["room", "floor"], headCountTable),
+  ],
   schemas,
   operations: [...chartOperations, ...reportOperations],
-  create: (context) => context.run(new Reports(context)),
+  create(context) {
+    context.run(new HeadCounter(context));
+    return context.run(new Reports(context));
+  },
 };

@@ -41,6 +41,7 @@ export async function fillWithImports(
     runs: runsOf(flags),
     wh: hasMeter ? measured.wh : imported.wh,
     meters: hasMeter ? measured.meters : imported.meters,
+    unmetered: measured.unmetered,
     temperatures: [...measured.temperatures, ...imported.temperatures],
   };
 }

@@ -28,6 +28,7 @@ import type { KnownRoom } from "../rooms/views.ts";
 import { officeWeek } from "../settings/week.ts";
 import type { DayCache, JudgedDay } from "./day-cache.ts";
 import { selectFindings, type TalliedRow } from "./findings.ts";
+import { findPrices, type PeriodPrices } from "./period-prices.ts";
 import { hasFlags, KNOWN } from "./room-day.ts";
 import type { ReportDocument, ReportLimits } from "./schemas.ts";
 import { type DaySource, OFFICE, type Terms, type TermVersion } from "./setting-history.ts";
@@ -80,6 +81,7 @@ export class ReportJob {
   endedMs: Millis = Infinity;
   private waitingCallers = 0;
   private isCancelled = false;
+  private readonly prices: PeriodPrices;
 
   /** Throws `Refused` for an unknown period, and for an unknown or ambiguous place. */
   constructor(
@@ -103,6 +105,7 @@ export class ReportJob {
     const [fromMs, toMs] = span ?? [period.fromMs, period.toMs];
     const summarisedUntilMs = findSummaryEnd(context);
     const untilMs = Math.max(fromMs, Math.min(toMs, summarisedUntilMs));
+    this.prices = findPrices(terms, zone, [fromMs, untilMs]);
 
     this.document = {
       period: name,
@@ -116,6 +119,7 @@ export class ReportJob {
       progress: 0,
       limits: terms.before("limits", OFFICE, toMs),
       limits_used: mergeLimits([]),
+      currency: this.prices.currency,
       findings: [],
       office: Tally.figures([]),
       days: [],
@@ -214,7 +218,12 @@ export class ReportJob {
             earlyMinutes: terms.before("early-start", OFFICE, part.endMs) / MINUTE_MS,
             usesStandby: terms.before("standby", room, part.endMs),
           };
+          const watts = new Map(
+            summary.unmetered?.map(([id]) => [id, this.terms.onDay("watts", id, part.endMs)]),
+          );
           for (const slice of slices.get(key) ?? []) {
+            const price = this.prices.byDate.get(slice.date) ?? null;
+            tallyIn(roomTallies, view).energy.add(summary, slice, { price, watts });
             if (existsThatDay) tallyIn(dateTallies, slice.date).add(summary, slice, thermostat);
             tallyIn(roomTallies, view).add(summary, slice, thermostat);
           }
@@ -281,7 +290,7 @@ export class ReportJob {
           // rooms, so use their average.
           tally.sensors = expectedSensorMinutes / minutes;
           const { data, use } = Tally.figures([tally]);
-          return { date, data, use };
+          return { date, data, use, price_per_kwh: this.prices.byDate.get(date) ?? null };
         }),
       floors: (hasFloors ? [...floors] : [])
         .sort(([left], [right]) => left.localeCompare(right, "en", { numeric: true }))

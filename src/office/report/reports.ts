@@ -25,7 +25,8 @@ import { settingsFeature } from "../settings/feature.ts";
 import { activityOf } from "./activity.ts";
 import { calculateRows } from "./calculated-rows.ts";
 import { DayCache } from "./day-cache.ts";
-import { addAlerts } from "./period-alerts.ts";
+import { listHeadCounts } from "./head-counts/period-counts.ts";
+import { reportFor } from "./reader-report.ts";
 import { findSummaryEnd, ReportJob, type ReportQuery } from "./report-job.ts";
 import * as schemas from "./schemas.ts";
 import { Terms } from "./setting-history.ts";
@@ -199,14 +200,16 @@ export class Reports implements Service, ExportSource {
   async summary(): Promise<string> {
     const job = new ReportJob(this.context, this.cache, this.terms, {});
     await job.done;
-    // Anyone may be reading the destination's channel.
-    const report = addAlerts(job.document, {}, "restricted", this.context);
+    const { access, office } = this.context.use(settingsFeature).now;
+    // Anyone may be reading the destination's channel, so the message names no hosts. The numbers
+    // of people name no one, and are only left out if the office hides people.
+    const isShown = access.people_and_hosts === "shown";
+    const report = {
+      ...reportFor("restricted", job.document, {}, this.context),
+      ...(isShown && { people: listHeadCounts(job.document, {}, this.context) }),
+    };
 
-    const {
-      language = "en",
-      locale,
-      temperature_unit: degrees = "C",
-    } = this.context.use(settingsFeature).now.office;
+    const { language = "en", locale, temperature_unit: degrees = "C" } = office;
     const formats = new Formats(language, locale);
     const limits = limitSentences(report.rooms, { formats, degrees });
     const temperatures = temperatureLines(report.rooms, formats, degrees);

@@ -47,8 +47,16 @@ export interface RoomDay {
   readonly wh: readonly number[];
   /** Each device's part of `wh`. Read it with `metersOf`. */
   readonly meters?: readonly Meter[] | undefined;
+  /**
+   * The actuators that measured no energy, from which a report estimates it. This is missing if the
+   * room has no actuators.
+   */
+  readonly unmetered?: readonly RunTimes[] | undefined;
   readonly temperatures: readonly TemperaturePart[];
 }
+
+/** The minutes for which a device was on in each quarter of an hour. */
+type RunTimes = readonly [device: string, minutes: readonly number[]];
 
 /** A device's watt-hours in each quarter of an hour, or null where it measured nothing. */
 type Meter = readonly [device: string, wh: readonly (number | null)[]];
@@ -105,7 +113,8 @@ export async function roomDay(sources: DaySources): Promise<RoomDay> {
   await markClimate(day);
   await markEquipment(day);
   const energy = await countEnergy(day);
-  return { runs: day.runs(), ...energy, temperatures: await sumTemperatures(day) };
+  const unmetered = await countRunTimes(day, energy.meters);
+  return { runs: day.runs(), ...energy, unmetered, temperatures: await sumTemperatures(day) };
 }
 
 /**
@@ -378,6 +387,34 @@ async function countEnergy(day: DayMinutes): Promise<Pick<RoomDay, "wh" | "meter
   const meters = [...byDevice].map(([device, wh]): Meter => [device, wh.map(round)]);
   const addUp = (quarter: number) => meters.reduce((sum, [, wh]) => sum + (wh[quarter] ?? 0), 0);
   return { wh: quarters.map((_, quarter) => round(addUp(quarter)) ?? 0), meters };
+}
+
+/** Returns how long each actuator was on, unless it also measured energy on that day. */
+async function countRunTimes(
+  day: DayMinutes,
+  meters: readonly Meter[] = [],
+): Promise<RoomDay["unmetered"]> {
+  const relays = day.sensorsOf("relay");
+  if (relays.size === 0) return undefined;
+
+  const runTimes: RunTimes[] = [];
+  for (const sensor of relays) {
+    const device = deviceOfSensor(sensor);
+    if (meters.some(([metered]) => metered === device)) continue;
+
+    const shares = (await day.readSensor(sensor, "relay")).subarray(MIDNIGHT);
+    if (shares.every(Number.isNaN)) continue;
+
+    const minutes = Array.from(
+      { length: Math.ceil(shares.length / QUARTER_MINUTES) },
+      (_, index) => {
+        const quarter = shares.subarray(index * QUARTER_MINUTES, (index + 1) * QUARTER_MINUTES);
+        return +quarter.reduce((sum, share) => sum + (share || 0), 0).toFixed(2);
+      },
+    );
+    runTimes.push([device, minutes]);
+  }
+  return runTimes;
 }
 
 /**

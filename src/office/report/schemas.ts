@@ -15,6 +15,8 @@ import { resolvedAlertSchema } from "../alerts/schemas.ts";
 
 /** A number in the report, which is null if no sensor measured it. Fractions range from 0 to 1. */
 const figure = (description: string) => described(v.nullable(v.number()), description);
+/** A figure that Pis with version 0.9.0 don't report. */
+const addedFigure = (description: string) => optionalField(v.nullable(v.number()), description);
 
 /**
  * The figures of a room, a floor or the whole office. For a floor or the office, hours are summed
@@ -49,6 +51,12 @@ const figures = {
     "The number of hours of cooling while the room was known to be empty, except for early starts.",
   ),
   energy_kwh: figure("The total energy measured by plugs and meters."),
+  estimated_kwh: addedFigure(
+    "The estimated energy of appliances without a meter, from their `watts` and the time that " +
+      "they were on. It isn't included in `energy_kwh`.",
+  ),
+  cost: addedFigure("What the measured and the estimated energy cost, in the report's `currency`."),
+  estimated_cost: addedFigure("The part of `cost` that is for estimated energy."),
   booked_h: figure("The number of booked hours, at any time of day."),
   booked_empty_h: figure("The number of booked hours in which the room was known to be empty."),
   temperature_min_degc: figure("The lowest temperature, at any time of day."),
@@ -153,6 +161,25 @@ const reportAlertSchema = v.object({
   ...v.omit(resolvedAlertSchema, ["episode", "reported_by", "reported_by_names", "effects"])
     .entries,
   resolved_at: described(v.nullable(time), "When the alert was resolved, or null if it wasn't."),
+  duration_s: described(
+    v.nullable(v.number()),
+    "How long the alert lasted, including any time outside the period, or null if it hasn't " +
+      "been resolved.",
+  ),
+});
+
+const headCountsSchema = v.object({
+  building: described(v.nullable(v.string()), "The building, or null for the whole office."),
+  days: list(
+    v.object({
+      date: v.string(),
+      people: described(
+        v.nullable(wholeNumber),
+        "The highest number of registered people who were in at once, or null if the Pis " +
+          "couldn't tell.",
+      ),
+    }),
+  ),
 });
 
 export const reportSchema = v.object({
@@ -187,10 +214,34 @@ export const reportSchema = v.object({
     v.boolean(),
     "False if alerts may be missing, because only a limited number of past alerts is kept.",
   ),
+  warnings: optionalField(
+    list(reportAlertSchema),
+    "The warnings that fired during the period, oldest first.",
+  ),
+  warnings_complete: optionalField(v.boolean(), "Like `alerts_complete`, but for `warnings`."),
+  people: optionalField(
+    list(headCountsSchema),
+    "How many people were in on each day that is over, for the office and for each building. The " +
+      "list is empty for a floor or a room, and if no one has been counted yet. The field is " +
+      "missing if people are hidden from you.",
+  ),
+  currency: optionalField(
+    v.nullable(v.string()),
+    "The ISO 4217 code of the currency of all costs, or null if the period has no energy price.",
+  ),
   findings: described(list(reportFindingSchema), "The three most important findings."),
   office: described(reportFiguresSchema, "The combined figures for all rooms in the report."),
   days: described(
-    list(v.object({ date: v.string(), data: figures.data, use: figures.use })),
+    list(
+      v.object({
+        date: v.string(),
+        data: figures.data,
+        use: figures.use,
+        price_per_kwh: addedFigure(
+          "The day's energy price. A day without a price in `currency` adds nothing to the costs.",
+        ),
+      }),
+    ),
     "The `data` and `use` figures for each day so far, in the office's time zone.",
   ),
   floors: described(
@@ -210,6 +261,7 @@ export const reportSchema = v.object({
 
 export type ReportDocument = v.InferOutput<typeof reportSchema>;
 export type ReportAlert = v.InferOutput<typeof reportAlertSchema>;
+export type ReportHeadCounts = v.InferOutput<typeof headCountsSchema>;
 export type ReportLimits = v.InferOutput<typeof reportLimitsSchema>;
 export type ReportFigures = v.InferOutput<typeof reportFiguresSchema>;
 export type ReportFinding = v.InferOutput<typeof reportFindingSchema>;

@@ -11,7 +11,11 @@ import type { NodeId } from "#base/id";
 import { oncePer } from "#base/once-per";
 import type { Kind } from "#base/readings/kind";
 import { CLOCK_SET_S, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import { endOfDay } from "#base/time/week";
+import { currencyCode, kwhPrice } from "#config/office-schema";
 import type { FeatureContext } from "#feature/feature";
+import { applianceWatts } from "#firmware-bridge/actuators/catalogue";
+import { wattsOf } from "../devices/appliance-watts.ts";
 import { officeDevices } from "../devices/devices.ts";
 import { countingSchema } from "../devices/schemas.ts";
 import { countsForRoom } from "../devices/shared/counting.ts";
@@ -49,6 +53,8 @@ const SCHEMAS = {
   "half-life": v.pipe(v.number(), v.minValue(1)),
   /** The maximum early start, in milliseconds. */
   "early-start": v.pipe(v.number(), v.minValue(0)),
+  /** The price of a kWh, or null if the office has none. */
+  price: v.nullable(v.object({ perKwh: kwhPrice, currency: currencyCode })),
   /**
    * The comfort range, which is recorded for the office and for each room. The terms above only
    * apply to the office, and those below only to rooms.
@@ -75,6 +81,8 @@ const SCHEMAS = {
     /** The one sensor that was chosen for each kind. Only version 0.5.0 recorded this. */
     chosen: v.optional(v.record(v.string(), v.object({ sensor: v.string() }))),
   }),
+  /** The power of an actuator's appliance. Its key is the ID of the device, instead of a room's. */
+  watts: v.nullable(applianceWatts),
 };
 
 type Term = keyof typeof SCHEMAS;
@@ -162,6 +170,13 @@ export class Terms {
       }
     }
 
+    // Most offices have no price, and most devices no watts, so these start with their first value.
+    const optional = [...officeDevices(replica).keys()].map((id) => ["watts", id] as const);
+    for (const [term, key] of [["price", OFFICE] as const, ...optional]) {
+      const isRecorded = termChanges(replica).has(keyOf(term, key));
+      if (isRecorded || this.now(term, key) !== null) termsToRecord.push([term, key]);
+    }
+
     const currentValues = termsToRecord.map(([term, room]) => {
       const json = JSON.stringify(this.currentValue(term, room, known));
       return [keyOf(term, room), json] as const;
@@ -182,14 +197,7 @@ export class Terms {
    * recorded.
    */
   during<T extends Term>(term: T, room: string, [fromMs, toMs]: Span): readonly TermSpan<T>[] {
-    const recorded = termChanges(this.context.replica).get(keyOf(term, room)) ?? [];
-
-    // A large report calls this a hundred thousand times, and loops are much faster than `flatMap`.
-    const changes: { fromMs: Millis; value: TermValue<T> }[] = [];
-    for (const change of recorded) {
-      const value = parserFor(SCHEMAS[term])(change).value as TermValue<T> | undefined;
-      if (value !== undefined) changes.push({ fromMs: change.fromMs, value });
-    }
+    const changes = this.changesOf(term, room);
     // Begin with null, which means that the room didn't exist yet.
     if (term === "kinds") changes.unshift({ fromMs: 0, value: null as TermValue<T> });
     if (changes.length === 0) return [{ span: [fromMs, toMs], value: this.now(term, room) }];
@@ -213,11 +221,36 @@ export class Terms {
     return last === undefined ? this.now(term, room) : last.value;
   }
 
+  /**
+   * Returns the price or the watts of the local day that ends at `endMs`. The value at the end of a
+   * day applies to all of it, so a typing mistake can be corrected on the same day. The first day
+   * that ends with a value also decides all earlier days.
+   */
+  onDay<T extends "price" | "watts">(term: T, key: string, endMs: Millis): TermValue<T> {
+    for (const { fromMs } of this.changesOf(term, key)) {
+      const firstEndMs = endOfDay(this.before("week", OFFICE, fromMs + 1).zone, fromMs);
+      if (this.before(term, key, firstEndMs) === null) continue;
+      return this.before(term, key, Math.max(endMs, firstEndMs));
+    }
+    return this.now(term, key);
+  }
+
   /** Returns the current value of a term, whether or not it has been recorded. */
   now<T extends Term>(term: T, room: string): TermValue<T> {
     // Only the term "kinds" needs the list of rooms.
     const known = term === "kinds" ? this.knownRooms() : new Set<string>();
     return this.currentValue(term, room, known) as TermValue<T>;
+  }
+
+  /** Returns the valid recorded changes of a term, oldest first. */
+  private changesOf<T extends Term>(term: T, room: string) {
+    // A large report calls this a hundred thousand times, and loops are much faster than `flatMap`.
+    const changes: { fromMs: Millis; value: TermValue<T> }[] = [];
+    for (const change of termChanges(this.context.replica).get(keyOf(term, room)) ?? []) {
+      const value = parserFor(SCHEMAS[term])(change).value as TermValue<T> | undefined;
+      if (value !== undefined) changes.push({ fromMs: change.fromMs, value });
+    }
+    return changes;
   }
 
   private knownRooms(): ReadonlySet<string> {
@@ -249,7 +282,21 @@ export class Terms {
       }
       case "sensors":
         return this.currentSensors(room);
+      case "price": {
+        const { price, currency } = use(settingsFeature).now.energy;
+        return price === undefined ? null : { perKwh: price, currency };
+      }
+      case "watts":
+        return this.currentWatts(room);
     }
+  }
+
+  private currentWatts(id: string): TermValue<"watts"> {
+    const { replica } = this.context;
+    const device = officeDevices(replica).get(id);
+    // A removed plug keeps its last value, because its appliance may have run earlier that day.
+    if (device === undefined) return this.changesOf("watts", id).at(-1)?.value ?? null;
+    return wattsOf(replica, device) ?? null;
   }
 
   private currentSensors(room: string): TermValue<"sensors"> {

@@ -12,7 +12,8 @@ import { MINUTE_MS, type Millis } from "#base/time/time";
 import { localTime, type Week, workingPeriod } from "#base/time/week";
 import type { Span } from "../history/charts.ts";
 import type { JudgedDay } from "./day-cache.ts";
-import { hasFlags, KNOWN, QUARTER_MINUTES, type RoomDay, WAS } from "./room-day.ts";
+import { EnergyUse } from "./energy-use.ts";
+import { hasFlags, KNOWN, type RoomDay, WAS } from "./room-day.ts";
 import type { ReportFigures } from "./schemas.ts";
 import type { UsedLimits } from "./shared/limits.ts";
 import { type TemperaturePart, temperatureFigures } from "./temperatures.ts";
@@ -96,11 +97,11 @@ export class Tally {
   private readonly used = new Uint32Array(WEEK_DAYS * DAY_HOURS);
   /** The minutes with occupancy data, for each hour of the week. */
   private readonly known = new Uint32Array(WEEK_DAYS * DAY_HOURS);
-  private wh = 0;
+  readonly energy = new EnergyUse();
   private readonly temperatures: TemperaturePart[] = [];
 
   /** Adds the part of a room's day that lies within `slice`. */
-  add({ runs, wh, temperatures }: RoomDay, slice: DaySlice, terms: ThermostatTerms): void {
+  add({ runs, temperatures }: RoomDay, slice: DaySlice, terms: ThermostatTerms): void {
     const { from, to, hour, working } = slice;
     let run = runs.findIndex(([end]) => end > from);
     for (let minute = from; minute < to; run++) {
@@ -125,10 +126,6 @@ export class Tally {
       if (flags & KNOWN.use) this.known[hour] = (this.known[hour] ?? 0) + minutes;
       minute += minutes;
     }
-
-    // Energy is recorded per quarter of an hour. A quarter counts for the slice in which it begins.
-    for (let quarter = Math.ceil(from / QUARTER_MINUTES); quarter < to / QUARTER_MINUTES; quarter++)
-      this.wh += wh[quarter] ?? 0;
 
     for (const part of temperatures)
       if (part.from >= from && part.from < to) this.temperatures.push(part);
@@ -203,6 +200,7 @@ export class Tally {
     const inUse = (hour: number) => shareOf(inHour("used", hour), inHour("known", hour));
     const measured = Object.values(KNOWN).reduce((total, flag) => total + minutes(flag), 0);
     const expected = sum((tally) => tally.sensors * tally.minutes());
+    const { energy_kwh, ...costs } = EnergyUse.figures(tallies.map(({ energy }) => energy));
 
     return {
       data: shareOf(measured, expected),
@@ -216,10 +214,11 @@ export class Tally {
       heating_empty_h: whileEmpty("heating"),
       cooling_h: hours(WAS.cooling, KNOWN.cooling),
       cooling_empty_h: whileEmpty("cooling"),
-      energy_kwh: minutes(KNOWN.energy) > 0 ? +(sum(({ wh }) => wh) / 1_000).toFixed(2) : null,
+      energy_kwh: minutes(KNOWN.energy) > 0 ? energy_kwh : null,
       booked_h: hours(WAS.booked, KNOWN.booked),
       booked_empty_h: hours(WAS.booked | WAS.empty, KNOWN.booked | KNOWN.use),
       ...temperatureFigures(tallies.flatMap((tally) => tally.temperatures)),
+      ...costs,
       heat_map: Array.from({ length: WEEK_DAYS }, (_, day) =>
         Array.from({ length: DAY_HOURS }, (_, hour) => inUse(day * DAY_HOURS + hour)),
       ),

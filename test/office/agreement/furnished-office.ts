@@ -9,6 +9,7 @@ import type { Feature } from "#feature/feature";
 import { instant } from "#feature/fields";
 import type { AlertDocument } from "#office/alerts/schemas";
 import { type SendToPi, uploadImport } from "#office/history/shared/upload";
+import { storeHeadCount } from "#office/report/head-counts/tables";
 import "#firmware-bridge/mqtt/sensor";
 import { FakeLan } from "../../support/fakes/lan.ts";
 import { announceZigbee, ZIGBEE_MODELS, zigbeeId } from "../../support/fakes/zigbee.ts";
@@ -39,7 +40,7 @@ export const PARAMETERS: Parameters = {
     "any problems",
     "which pis are online",
   ],
-  period: ["this-week"],
+  period: ["this-week", "this-month"],
   // These operations also get the optional parameters that are listed for their paths.
   "/v1/history": ["room"],
   "/v1/report": ["period"],
@@ -97,7 +98,7 @@ async function addDevices(lab: MemoryPi, kitchen: MemoryPi): Promise<void> {
     sensors: [
       { id: "air", name: "Air", platform: "mqtt_sensor", discovery_id: zigbeeId(1), room: "lab" },
     ],
-    actuators: [{ name: "heater", platform: "relay", pin: 17, kind: "heating" }],
+    actuators: [{ name: "heater", platform: "relay", pin: 17, kind: "heating", watts: 2_000 }],
   });
   await kitchen.addDevices({
     sensors: [
@@ -114,6 +115,9 @@ async function addSettings(pi: MemoryPi): Promise<void> {
   await pi.call("POST /v1/rooms", { name: "Board room", floor: "2", bookable: true });
   await pi.call("PUT /v1/plan/places/lab", { x: 0.2, y: 0.4 });
   await pi.call(`PUT /v1/people/Ana/hosts/${PHONE}`, {});
+  await pi.setOffice({ energy: { price: 0.3 } });
+  // A day's number of people is only stored at midnight, which these tests don't wait for.
+  storeHeadCount(pi.context, { building: "", room: "" }, "2026-01-02", 1);
   await pi.addAdministrator();
   await pi.createToken({ name: "Scripts", role: "push" });
   await newCode(pi);

@@ -52,6 +52,7 @@ const NEVER_EDITED = [
 const PATCHES: Record<string, readonly unknown[]> = {
   device: [{ name: "A" }, { name: "B" }, { offsets: { temperature: 1 } }],
   "device-password": ["hush-a", "hush-b"],
+  "device-watts": [500, 2_000],
   room: [{ name: "A" }, { name: "B" }, { floor: "7" }],
   plan: [{ x: 0.1 }, { x: 0.9 }],
   calendar: ["https://127.0.0.1:1/hush-a.ics", "https://127.0.0.1:1/hush-b.ics"],

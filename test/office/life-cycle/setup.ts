@@ -74,7 +74,7 @@ export const PROBES: ByKey<string> = { "probes/1": "10", "probes/2": "19", "prob
 export const LEAK_TOPICS = ["leaks/1", "leaks/2", "leaks/3"] as const;
 
 /** The office's settings that no edit changes. */
-export const FIXED_SETTINGS = { week: ALL_HOURS };
+export const FIXED_SETTINGS = { week: ALL_HOURS, energy: { price: 0.3 } };
 export const COMFORT_DEGC = 28;
 
 const script = { platform: "push", update_interval: "1h" };
@@ -103,7 +103,14 @@ export const FURNISHED: Setup = {
     probe: { ...onTopic("probes/1"), name: "Probe", node: 1, room: "store", kind: "temperature" },
     leak: { ...onTopic("leaks/1"), name: "Leak", node: 2, room: "hall", kind: "leak" },
     heater: { ...plug("tasmota", 0), name: "Heater", node: 1, room: "store", kind: "heating" },
-    freezer: { ...plug("tasmota", 1), name: "Freezer", node: 2, room: "hall", kind: "switch" },
+    freezer: {
+      ...plug("tasmota", 1),
+      name: "Freezer",
+      node: 2,
+      room: "hall",
+      kind: "switch",
+      watts: 600,
+    },
     lamp: { ...plug("shelly", 0), name: "Lamp", node: 1, room: "hall", kind: "light" },
     fan: { ...plug("mqtt", 0), name: "Fan", node: 2, room: "lab", kind: "ventilation" },
     pump: { ...plug("http", 0), name: "Pump", node: 1, room: "hall", kind: "switch" },

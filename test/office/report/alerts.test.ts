@@ -7,7 +7,7 @@ import { DAY_MS, MINUTE_MS } from "#base/time/time";
 import { EPISODES_PER_ALERT_MAX } from "#office/alerts/history/episodes";
 import { reportFeature } from "#office/report/feature";
 import type { ReportAlert, ReportDocument } from "#office/report/schemas";
-import { alertSentences } from "#office/report/shared/alert-sentences";
+import { alertSentences, warningSentences } from "#office/report/shared/alert-sentences";
 import { findingSentences } from "#office/report/shared/findings";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { pass } from "../history/readers.ts";
@@ -42,7 +42,7 @@ test("a leak comes first in the report of its room and its week, and in the week
 
   await setLeak(0);
   await pass(office, 7 * DAY_MS);
-  const resolved = `${LEAK} This critical alert lasted from 2026-01-05 08:00 to 2026-01-05 08:01.`;
+  const resolved = `${LEAK} This critical alert lasted 1 minute, from 2026-01-05 08:00 to 2026-01-05 08:01.`;
   const report = await reportOn("period=last-week&room=lab");
   assert.deepEqual([report.alerts?.length, report.alerts_complete], [1, true]);
   assert.equal(findingSentences(report, ENGLISH)[0], resolved);
@@ -66,6 +66,36 @@ test("a report says so if alerts of its period may have been dropped", async (co
   assert.match(dropped ?? "", /may be missing/);
   assert.equal((await reportOn("period=last-week&room=hall")).alerts_complete, true);
   assert.equal((await reportOn("period=this-week")).alerts_complete, true);
+});
+
+test("warnings are listed with their durations, in which an overlap counts once", async (context) => {
+  const { office, pi, reportOn } = await startOffice(context);
+  await pi.call("POST /v1/rules", {
+    kind: "co2",
+    above: 2_000,
+    severity: "warning",
+    say: "Get out",
+  });
+  for (const value of [2_500, 400]) {
+    pi.measure(value, { kind: "co2", sensor: "air" });
+    await office.run(3 * MINUTE_MS);
+  }
+  await office.run(15 * MINUTE_MS);
+
+  const report = await reportOn("period=this-week");
+  const warning = report.warnings?.find(({ type }) => type === "rule") ?? assert.fail();
+  assert.equal(Math.round((warning.duration_s ?? 0) / 60), 3);
+
+  const at = (from: string, to: string) => ({
+    ...warning,
+    started_at: `2026-01-05T${from}:00Z`,
+    resolved_at: `2026-01-05T${to}:00Z`,
+  });
+  const warnings = [at("08:00", "09:00"), at("08:30", "09:30"), at("12:00", "12:35")];
+  assert.match(
+    warningSentences({ warnings, warnings_complete: false, time_zone: "UTC" }, ENGLISH).join(),
+    /^Lab: Get out\. .* 2 times .* 2 hours and 5 minutes in total\.,Some warnings/,
+  );
 });
 
 test("frost in many rooms can't hide a leak from a short message", async (context) => {

@@ -66,6 +66,10 @@ export class MemoryStore implements Store {
     return this.file.snapshot();
   }
 
+  meta(): Snapshot["meta"] {
+    return this.load().meta;
+  }
+
   commit(batch: Batch, durability: Durability): Result<void, StoreFailure> {
     if (this.status === "closed") return err("broken");
     this.failure = this.fault;

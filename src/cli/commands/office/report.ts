@@ -1,4 +1,4 @@
-// The command that prints the report on room usage, air quality and heating for a week or a month.
+// The command that prints the report on alerts, people, rooms and energy for a week or a month.
 
 import { type ReportDocument, reportSchema } from "#office/report/schemas";
 import { reportSummary } from "#office/report/shared/findings";
@@ -39,6 +39,8 @@ const COLUMNS = {
   booked_h: "BOOKED",
   booked_empty_h: "(EMPTY)",
   energy_kwh: "ENERGY",
+  estimated_kwh: "ESTIMATED",
+  cost: "COST",
 } as const;
 
 async function report(cli: Cli, period: string, { csv, ...filters }: Filters & { csv?: true }) {
@@ -79,11 +81,21 @@ async function reportText(document: ReportDocument, cli: Cli): Promise<string> {
   const rows = [...rooms, ...floorRows, { ...office, name: "All rooms" }];
 
   const degrees = await cli.degrees();
-  const columns = (Object.keys(COLUMNS) as (keyof typeof COLUMNS)[]).map((field, dropRank) => ({
+  // Most offices have no estimates, and many have no price.
+  const fields = (Object.keys(COLUMNS) as (keyof typeof COLUMNS)[]).filter(
+    (field) => (field !== "estimated_kwh" && field !== "cost") || (office[field] ?? null) !== null,
+  );
+  const columns = fields.map((field, index) => ({
     title: COLUMNS[field],
-    dropRank,
-    cell({ [field]: value }: (typeof rows)[number]) {
+    // Someone who has entered a price wants to see the cost, however narrow the terminal is.
+    dropRank: field === "cost" ? 0 : index,
+    cell({ [field]: value = null, estimated_cost }: (typeof rows)[number]) {
       if (value === null) return "";
+      if (field === "estimated_kwh") return `~${quantity(value, "kWh")}`;
+      if (field === "cost") {
+        const amount = terminalFormats("LC_NUMERIC").money(value, document.currency ?? "XXX");
+        return estimated_cost ? `~${amount}` : amount;
+      }
       if (field.endsWith("_degc")) return quantity(value, "degC", degrees);
       if (field.endsWith("_h")) return `${terminalFormats("LC_NUMERIC").fixed(value, 1)} h`;
       return field === "energy_kwh" ? quantity(value, "kWh") : quantity(100 * value, "percent");
@@ -97,6 +109,6 @@ ${cli.table(rows, [{ title: "ROOM", cell: ({ name }) => name }, ...columns])}
 ${["BAD AIR, WARM and COLD are the hours outside the comfort range.", ...limits].join("\n")}
 DATA is the share of the period that has readings. USE covers working hours only.
 Each (EMPTY) column shows how many of the hours to its left the room was empty.
-An empty cell means that there is no data.
+An empty cell means that there is no data.${fields.includes("estimated_kwh") ? " A ~ marks an estimate." : ""}
 `;
 }

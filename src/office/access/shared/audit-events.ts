@@ -103,6 +103,13 @@ export const AUDIT_EVENTS: Readonly<Record<string, AuditEventText>> = {
     const name = deleted ? "device-password-removed" : "device-password";
     return words.say(name, { device: words.device(id) });
   },
+  "device-watts"({ id, deleted, before, value }, words) {
+    const device = words.device(id);
+    if (!deleted) return words.say("device-watts", { device, watts: String(value) });
+    // Removing a device also deletes its watts, which needs no mention.
+    if (before === null || words.reader.device(id) === undefined) return [];
+    return words.say("device-watts-removed", { device });
+  },
   successor: ({ id, deleted, value }, words) =>
     words.say(deleted ? "successor-removed" : "successor", {
       from: words.reader.pi(id),

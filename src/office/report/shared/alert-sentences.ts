@@ -1,28 +1,61 @@
-// Turns the critical alerts of a report into sentences for the dashboard, the command line and the
-// weekly summary.
+// Turns the alerts of a report into sentences for the dashboard, the command line and the weekly
+// summary.
 
 import { groupBy } from "#base/group-by";
 import type { Formats } from "#base/language/formats";
 import { textsIn } from "#base/language/translate";
+import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { localDate } from "#base/time/week";
 import { problemTitle } from "../../alerts/shared/title.ts";
 import type { ReportAlert, ReportDocument } from "../schemas.ts";
 
-export type ReportedAlerts = Pick<ReportDocument, "alerts" | "alerts_complete" | "time_zone">;
+export type ReportedAlerts = Pick<
+  ReportDocument,
+  "alerts" | "alerts_complete" | "warnings" | "warnings_complete" | "time_zone"
+>;
+
+/** The texts for critical alerts and for warnings have the same keys, in these two groups. */
+type TextGroup = "alerts" | "warnings";
 
 /**
- * Returns a sentence for each alert, however often it fired, and says if alerts may be missing.
- * Beyond `countMax`, alerts are only counted. The rarest messages come first, so that frost in a
- * hundred rooms can't hide a leak.
+ * Returns a sentence for each critical alert, however often it fired, and says if some may be
+ * missing. Beyond `countMax`, alerts are only counted.
  */
 export function alertSentences(
-  { alerts = [], alerts_complete, time_zone }: ReportedAlerts,
+  report: ReportedAlerts,
   formats: Formats,
   countMax = Infinity,
 ): string[] {
+  const { alerts = [], alerts_complete: complete, time_zone: zone } = report;
+  return describe("alerts", { alerts, complete, zone }, formats, countMax);
+}
+
+/** Does the same as `alertSentences`, for the warnings. */
+export function warningSentences(
+  report: ReportedAlerts,
+  formats: Formats,
+  countMax = Infinity,
+): string[] {
+  const { warnings: alerts = [], warnings_complete: complete, time_zone: zone } = report;
+  return describe("warnings", { alerts, complete, zone }, formats, countMax);
+}
+
+interface AlertList {
+  readonly alerts: readonly ReportAlert[];
+  readonly complete: boolean | undefined;
+  readonly zone: string;
+}
+
+/** The rarest messages come first, so that frost in a hundred rooms can't hide a leak. */
+function describe(
+  group: TextGroup,
+  { alerts, complete, zone }: AlertList,
+  formats: Formats,
+  countMax: number,
+): string[] {
   const t = textsIn(formats.language, "findings");
   const timeOf = (time: string) => {
-    const local = localDate(time_zone, Date.parse(time));
+    const local = localDate(zone, Date.parse(time));
     return `${formats.date(local, "digits")} ${formats.time(local)}`;
   };
 
@@ -31,31 +64,57 @@ export function alertSentences(
   const byTitle = groupBy(rarestFirst.flat(), (alert) => problemTitle(alert, formats.language));
 
   const sentences = [...byTitle].map(([title, episodes]) => {
-    const { count, start, end } = mergeEpisodes(episodes);
+    const { count, start, end, totalMs } = mergeEpisodes(episodes);
     // A title has no full stop, but a rule's message can end with another mark.
     const sentence = /[!?…]$/.test(title) ? title : `${title}.`;
     const values = { sentence, count, from: timeOf(start) };
-    if (end === null) return t("alerts.firing", values);
-    return t("alerts.resolved", { ...values, to: timeOf(end) });
+    if (end === null) return t(`${group}.firing`, values);
+
+    const duration = spellOut(totalMs, formats);
+    return t(`${group}.resolved`, { ...values, to: timeOf(end), duration });
   });
 
   const omitted = sentences.splice(countMax).length;
-  if (omitted > 0) sentences.push(t("alerts.more", { count: omitted }));
-  if (alerts_complete === false) sentences.push(t("alerts.dropped"));
+  if (omitted > 0) sentences.push(t(`${group}.more`, { count: omitted }));
+  if (complete === false) sentences.push(t(`${group}.dropped`));
   return sentences;
 }
 
 /**
- * Returns how often an alert fired, when it first started and when it last ended. Two sensors in one
- * room can raise the same alert at the same time, which counts once.
+ * Returns how often and how long an alert fired, when it first started and when it last ended. Two
+ * sensors in one room can raise the same alert at the same time, which counts once.
  */
-function mergeEpisodes(oldestFirst: readonly ReportAlert[]) {
+function mergeEpisodes(episodes: readonly ReportAlert[]) {
+  const oldestFirst = episodes.toSorted(
+    (a, b) => Date.parse(a.started_at) - Date.parse(b.started_at),
+  );
   const start = oldestFirst[0]?.started_at ?? "";
   let count = 0;
+  let totalMs = 0;
   let endMs = -Infinity;
   for (const { started_at, resolved_at } of oldestFirst) {
-    if (Date.parse(started_at) >= endMs) count += 1;
-    endMs = Math.max(endMs, resolved_at === null ? Infinity : Date.parse(resolved_at));
+    const startMs = Date.parse(started_at);
+    const resolvedMs = resolved_at === null ? Infinity : Date.parse(resolved_at);
+    if (startMs >= endMs) count += 1;
+    if (resolvedMs > endMs) totalMs += resolvedMs - Math.max(startMs, endMs);
+    endMs = Math.max(endMs, resolvedMs);
   }
-  return { count, start, end: endMs === Infinity ? null : new Date(endMs).toISOString() };
+  return { count, start, totalMs, end: endMs === Infinity ? null : new Date(endMs).toISOString() };
+}
+
+/** Returns a text such as "40 seconds", "2 hours and 5 minutes" or "3 days and 4 hours". */
+function spellOut(spanMs: Millis, formats: Formats): string {
+  if (spanMs < MINUTE_MS) return formats.duration(`${Math.floor(spanMs / SECOND_MS)}s`);
+
+  const stepMs = spanMs < DAY_MS ? MINUTE_MS : HOUR_MS;
+  const roundedMs = Math.round(spanMs / stepMs) * stepMs;
+  const amounts = {
+    d: Math.floor(roundedMs / DAY_MS),
+    h: Math.floor((roundedMs % DAY_MS) / HOUR_MS),
+    min: (roundedMs % HOUR_MS) / MINUTE_MS,
+  };
+  const parts = Object.entries(amounts).flatMap(([unit, amount]) =>
+    amount === 0 ? [] : formats.duration(`${amount}${unit}`),
+  );
+  return new Intl.ListFormat(formats.wordsLocale).format(parts);
 }

@@ -6,7 +6,9 @@ import type { Formats } from "#base/language/formats";
 import { textsIn } from "#base/language/translate";
 import { localDate } from "#base/time/week";
 import type { ReportDocument, ReportFigures, ReportFinding } from "../schemas.ts";
-import { alertSentences, type ReportedAlerts } from "./alert-sentences.ts";
+import { alertSentences, type ReportedAlerts, warningSentences } from "./alert-sentences.ts";
+import { costSentences } from "./cost-sentences.ts";
+import { peopleLines } from "./people-lines.ts";
 
 /** Chat services and AI assistants truncate long texts, so these only name this many alerts. */
 export const MESSAGE_ALERTS_MAX = 10;
@@ -66,7 +68,7 @@ export function figureSentences(report: Report, formats: Formats): string[] {
   return [sentences.join(" ")];
 }
 
-/** Returns a heading with the report's dates, followed by a line for each alert and finding. */
+/** Returns a heading with the report's dates, followed by its findings, costs, people and warnings. */
 export function reportSummary(
   report: ReportDocument,
   formats: Formats,
@@ -79,7 +81,13 @@ export function reportSummary(
   const last = dateOf(Math.max(fromMs, Date.parse(report.until) - 1));
 
   const heading = textsIn(formats.language, "findings")("summary", { first, last });
-  return [heading, ...findingSentences(report, formats, alertsMax)].join("\n");
+  return [
+    heading,
+    ...findingSentences(report, formats, alertsMax),
+    ...costSentences(report, formats),
+    ...peopleLines(report, formats),
+    ...warningSentences(report, formats, alertsMax),
+  ].join("\n");
 }
 
 /**

@@ -69,7 +69,7 @@ export function compareCharts(now: Charts, before: Charts, untilMs: Millis): str
  * that its readers know. Only the figures belong to the past.
  */
 export function listFigures(subject: string, figures: ReportFigures): Facts {
-  const measured = Object.entries(figures).filter(([key]) => /_(h|degc|kwh)$/.test(key));
+  const measured = Object.entries(figures).filter(([key]) => /(_h|_degc|_kwh|cost)$/.test(key));
   return factsOf(`report of ${subject}`, { ...Object.fromEntries(measured), working_h: null });
 }
 

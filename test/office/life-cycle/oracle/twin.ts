@@ -91,6 +91,8 @@ async function observeHardware(office: EditedOffice): Promise<Facts> {
   return Object.assign({}, ...facts);
 }
 
+const NO_ENERGY = { energy_kwh: null, estimated_kwh: null, cost: null, estimated_cost: null };
+
 /** Returns what the charts and the report are recording now. */
 async function observeRecords(office: EditedOffice): Promise<Facts> {
   const nowMs = office.nowMs();
@@ -117,12 +119,12 @@ async function observeRecords(office: EditedOffice): Promise<Facts> {
     const isHeated = heated.includes(row.room);
     return listFigures(row.room, {
       ...row,
-      energy_kwh: null,
+      ...NO_ENERGY,
       heating_h: (!isHeated && row.heating_h) || null,
     });
   });
   const floors = report.floors.map((row) =>
-    listFigures(`floor ${row.floor}`, { ...row, energy_kwh: null, heating_h: null }),
+    listFigures(`floor ${row.floor}`, { ...row, ...NO_ENERGY, heating_h: null }),
   );
   return Object.assign(factsOf("chart", Object.fromEntries(charts)), ...rooms, ...floors);
 }

@@ -1,0 +1,36 @@
+// The warnings of a report's period. Its critical alerts are at the top of the page instead.
+
+import type { ReportDocument } from "#office/report/schemas";
+import { warningSentences } from "#office/report/shared/alert-sentences";
+import { Folded } from "../parts/controls.tsx";
+import { useLocale, useTexts } from "../texts/locale.ts";
+
+/** Further warnings are folded, so that they don't push the rooms off the page. */
+const SHOWN_MAX = 5;
+
+export function Warnings({ report }: { readonly report: ReportDocument }) {
+  const t = useTexts("report");
+  const sentences = warningSentences(report, useLocale().format.formats);
+  if (sentences.length === 0) return null;
+
+  // The last sentence then says that warnings may be missing, which must stay in view.
+  const dropped = report.warnings_complete === false ? sentences.pop() : undefined;
+  const folded = sentences.splice(SHOWN_MAX);
+  const listOf = (items: readonly string[]) => (
+    <ul>
+      {items.map((sentence) => (
+        <li key={sentence}>{sentence}</li>
+      ))}
+    </ul>
+  );
+  return (
+    <section class="panel report-warnings">
+      <h3>{t("warnings")}</h3>
+      {listOf(sentences)}
+      {folded.length > 0 && (
+        <Folded title={t("moreWarnings", { count: folded.length })}>{listOf(folded)}</Folded>
+      )}
+      {dropped && <p class="note">{dropped}</p>}
+    </section>
+  );
+}
