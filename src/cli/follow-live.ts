@@ -9,6 +9,8 @@ import type { NodeClient } from "./client.ts";
 import { CertificateError } from "./unreachable.ts";
 
 const UNAUTHORIZED = 401;
+/** A Pi that is busy or stopping responds with one of these, and so does a proxy without a Pi. */
+const TEMPORARY_STATUSES = [429, 502, 503, 504];
 
 /**
  * Passes on each message until the command is interrupted. It throws if no Pi accepts a connection
@@ -29,14 +31,19 @@ export async function followLive(
   const { promise: ended, resolve, reject } = Promise.withResolvers<void>();
   let lastingFailure: ExitError | undefined;
   let isLossReported = false;
+  let hasConnected = false;
   const { failover } = new Follower(home, {
     message: onMessage,
     error: (origin, error) => {
+      // Before the first connection, every refusal is reported, so that the user learns its reason.
+      if (hasConnected && isTemporaryRefusal(error)) return;
+
       lastingFailure ??= findLastingFailure(api, home, origin, error);
       if (lastingFailure && failover.state.state === "lost") reject(lastingFailure);
     },
     state: ({ state }) => {
       if (state === "live") {
+        hasConnected = true;
         lastingFailure = undefined;
         isLossReported = false;
         return;
@@ -55,6 +62,10 @@ export async function followLive(
   signal.addEventListener("abort", () => resolve(), { once: true });
   failover.connect();
   await ended.finally(() => failover.stop());
+}
+
+function isTemporaryRefusal(error: unknown): boolean {
+  return error instanceof SocketRefused && TEMPORARY_STATUSES.includes(error.status);
 }
 
 /** Returns the error with which the command ends, unless another Pi accepts the connection. */

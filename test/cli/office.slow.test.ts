@@ -538,3 +538,21 @@ test("watch fails if the node refuses live updates", async (context) => {
   const { url } = await fakeNode(context, ANSWERS);
   assertFailed(await run(["watch", "--node", url]), 1, /there is nothing here/);
 });
+
+test("watch keeps trying while its Pi restarts behind a proxy, but not after a lasting refusal", async (context) => {
+  const { url, server, open, send } = await liveNode(context);
+  const cli = start(context, ["watch", "--node", url]);
+  await until("the socket", () => open.length === 1);
+  send(SNAPSHOT);
+  await until("the first reading", () => /21\.5 °C/.test(cli.stdout));
+
+  const statuses = [502, 503, 403];
+  server.removeAllListeners("upgrade");
+  server.on("upgrade", (_, socket) => {
+    socket.end(`HTTP/1.1 ${statuses.shift()} Refused\r\nContent-Length: 0\r\n\r\n`);
+  });
+  open[0]?.close();
+
+  await until("the command gives up", () => /HTTP \d+/.test(cli.stderr));
+  assert.match(cli.stderr, /Reconnecting \.\.\.\n.*HTTP 403/);
+});
