@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test, { type TestContext } from "node:test";
 import { lanMissing } from "../../support/lan.ts";
@@ -12,6 +12,13 @@ import { Newcomer } from "./newcomer.ts";
 
 const INSTALLED_BYTES_MAX = 110_000_000;
 const DEMO = "http://127.0.0.1:8080";
+const LIST_ROOMS = `
+import { connect } from "watercooler/client";
+
+const office = await connect("${DEMO}");
+for (const room of office.rooms.values()) console.log(room.name);
+office.close();
+`;
 
 async function checkDemo(context: TestContext, user: Newcomer, command: string, folder: string) {
   const printed = await user.start(context, command, folder, /Press Ctrl-C/);
@@ -23,6 +30,14 @@ async function checkDemo(context: TestContext, user: Newcomer, command: string, 
 
   const [, suggested = ""] = /Try this +(.*)/.exec(printed) ?? [];
   assert.match(await user.run(suggested, folder), /Kitchen/);
+}
+
+async function checkClient(context: TestContext, user: Newcomer, project: string) {
+  await user.start(context, "npx watercooler demo", project, /Press Ctrl-C/);
+  writeFileSync(join(project, "rooms.mts"), LIST_ROOMS, { mode: 0o644 });
+  await until("the program lists the demo's rooms", async () =>
+    /^Kitchen$/m.test(await user.run("node rooms.mts", project)),
+  );
 }
 
 async function checkTwoNodes(
@@ -87,6 +102,9 @@ test("npm installs a working Watercooler", { skip: lanMissing() }, async (suite)
       assert.match(notices, /Apache License\s+Version 2\.0/);
 
       await check(context, "npx watercooler", project);
+      await context.test("a program gets the demo's rooms from watercooler/client", (step) =>
+        checkClient(step, user, project),
+      );
     });
   }
 
