@@ -21,7 +21,7 @@ export function describeFirewallPorts({ mesh, api, isInstalled }: Config): reado
   const udp = mesh.discovery === "off" ? "" : ` and UDP ${MDNS_PORT}`;
   const message =
     `Firewall rules aren't checked. If this Pi has a firewall, allow TCP ${tcp}${udp}. ` +
-    "For the commands, see docs/networks.md#firewalls.";
+    'For the commands, see "Firewalls" in the manual.';
   return [fine("firewall", message)];
 }
 

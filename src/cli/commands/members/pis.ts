@@ -153,7 +153,7 @@ interface AddOptions {
 
 const NO_PACKAGE =
   "This Pi doesn't have an installation package to share. Try another Pi with --node, or " +
-  "install Watercooler the same way as on your first Pi (see docs/getting-started.md).";
+  'install Watercooler the same way as on your first Pi (see "Getting started" in the manual).';
 
 async function add(cli: Cli, { uses, expires }: AddOptions): Promise<void> {
   const expires_at = await expiryAfter(cli, expires);

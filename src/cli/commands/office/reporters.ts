@@ -171,7 +171,7 @@ async function list(cli: Cli): Promise<void> {
 
   const none =
     "No routers are reporting hosts yet. To set one up, see " +
-    "docs/networks.md#let-a-router-report-hosts.\n";
+    '"Let a router report hosts" in the manual.\n';
   cli.report(reporters, reporters.length > 0 ? table : none);
 }
 
