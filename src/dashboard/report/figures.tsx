@@ -12,7 +12,15 @@ import { compareNames, roomText } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { HeadCounts } from "./head-counts.tsx";
 import { HeatMap, shownHours, WeekChart } from "./heat-map.tsx";
-import { fieldOf, ORDERS, type ReportOrder, ROOMS_ID, RoomsLink, rankOf } from "./room-order.tsx";
+import {
+  fieldOf,
+  figureOf,
+  ORDERS,
+  type ReportOrder,
+  ROOMS_ID,
+  RoomsLink,
+  rankOf,
+} from "./room-order.tsx";
 import { Warnings } from "./warnings.tsx";
 
 /** "use" is the share of the time that a room was in use, and "data" the share with readings. */
@@ -25,7 +33,6 @@ const COLUMNS = [
   "heating_h",
   "cooling_h",
   "energy_kwh",
-  "estimated_kwh",
   "cost",
   "booked_h",
   "data",
@@ -64,7 +71,7 @@ export function Figures({ report, presentRooms }: FiguresProps) {
   // An order is the name of a field, with a leading "-" if the highest value comes first.
   const [order, setOrder] = useQueryChoice<ReportOrder | "name">("sort", ORDERS, "name");
 
-  const isKnown = (field: keyof ReportFigures) => (report.office[field] ?? null) !== null;
+  const isKnown = (field: ReturnType<typeof fieldOf>) => figureOf(report.office, field) !== null;
   const columns = COLUMNS.filter(isKnown);
   const orders = ORDERS.filter((option) => isKnown(fieldOf(option))).map(
     (option): Option<typeof order> => [option, t(`orders.${option}`)],
@@ -164,7 +171,7 @@ interface FigureProps {
 function Figure({ figures, column, currency }: FigureProps) {
   const { format } = useLocale();
   const t = useTexts("report");
-  const value = figures[column] ?? null;
+  const value = figureOf(figures, column);
   if (value === null) return <span class="unknown">–</span>;
   if (column === "use" || column === "data")
     return <span style={{ "--share": value }}>{Math.round(100 * value)}&nbsp;%</span>;
@@ -195,15 +202,25 @@ function Figure({ figures, column, currency }: FigureProps) {
     );
   }
 
-  const unit = column.endsWith("_kwh") ? "kWh" : "h";
+  const unit = column === "energy_kwh" ? "kWh" : "h";
   const text = (amount: number) =>
     `${format.number(amount, Number.isInteger(amount) ? 0 : 1)}\u00a0${unit}`;
+  if (column === "energy_kwh" && typeof figures.estimated_kwh === "number") {
+    const estimate = ESTIMATE_MARK + text(rounded(figures.estimated_kwh));
+    if (figures.energy_kwh === null) return <span>{estimate}</span>;
+
+    return (
+      <span>
+        {text(rounded(figures.energy_kwh))} <small class="estimate">+&nbsp;{estimate}</small>
+      </span>
+    );
+  }
+
   const emptyField = EMPTY_PARTS[column];
   const total = rounded(value);
   const empty = rounded((emptyField && figures[emptyField]) ?? 0);
   return (
     <span class={total === 0 ? "zero" : DISCOMFORT_TONES[column]}>
-      {column === "estimated_kwh" && ESTIMATE_MARK}
       {text(total)} {empty > 0 && <small>{t("empty", { hours: text(empty) })}</small>}
     </span>
   );

@@ -59,7 +59,7 @@ function Calendar({ days, title }: CalendarProps) {
 
               return (
                 <td key={name} style={{ "--share": (day.people ?? 0) / highest }}>
-                  <time dateTime={day.date}>{formats.date(Date.parse(day.date))}</time>
+                  <time dateTime={day.date}>{new Date(day.date).getUTCDate()}</time>
                   <b class={day.people === null ? "unknown" : undefined}>{day.people ?? "–"}</b>
                 </td>
               );

@@ -11,7 +11,7 @@ import type { Formats } from "#base/language/formats";
 import type { Problem } from "#base/problems/problem";
 import type { CalendarPeriod } from "#base/time/period";
 import { localDate } from "#base/time/week";
-import type { ReportDocument } from "#office/report/schemas";
+import type { ReportAlert, ReportDocument } from "#office/report/schemas";
 import { alertSentences } from "#office/report/shared/alert-sentences";
 import { unpricedSentences } from "#office/report/shared/cost-sentences";
 import { figureSentences } from "#office/report/shared/findings";
@@ -193,7 +193,12 @@ export function ReportView({ office, period, floor }: Props) {
   );
 }
 
-function Contents({ report, presentRooms }: FiguresProps) {
+function Contents({ report: received, presentRooms }: FiguresProps) {
+  const report = {
+    ...received,
+    ...(received.alerts && { alerts: received.alerts.map(withShownRoom) }),
+    ...(received.warnings && { warnings: received.warnings.map(withShownRoom) }),
+  };
   const { format } = useLocale();
   const tReport = useTexts("report");
   const { progress } = report;
@@ -250,6 +255,12 @@ function Contents({ report, presentRooms }: FiguresProps) {
       <p class="note">{notes.join(" ")}</p>
     </>
   );
+}
+
+function withShownRoom(alert: ReportAlert): ReportAlert {
+  const { subject } = alert;
+  if (subject.kind !== "room") return alert;
+  return { ...alert, subject: { ...subject, name: roomText(subject.id, subject.name) } };
 }
 
 function CriticalAlerts({ report }: { readonly report: ReportDocument }) {

@@ -24,7 +24,6 @@ export const ORDERS = [
   "-cooling_h",
   "-cooling_empty_h",
   "-energy_kwh",
-  "-estimated_kwh",
   "-cost",
   "-booked_h",
   "-booked_empty_h",
@@ -52,9 +51,15 @@ export function fieldOf(order: ReportOrder): FieldOf<ReportOrder> {
   return order.replace("-", "") as FieldOf<ReportOrder>;
 }
 
+/** Returns a figure, or null if it is unknown. A room's energy includes its estimated energy. */
+export function figureOf(figures: ReportFigures, field: FieldOf<ReportOrder>): number | null {
+  const { [field]: value = null, estimated_kwh: estimate = null } = figures;
+  return field === "energy_kwh" && estimate !== null ? (value ?? 0) + estimate : value;
+}
+
 /** Returns a room's sort rank. Higher ranks come first, and rooms without the figure come last. */
 export function rankOf(room: ReportFigures, order: ReportOrder): number {
-  const value = room[fieldOf(order)] ?? null;
+  const value = figureOf(room, fieldOf(order));
   if (value === null) return Number.MIN_SAFE_INTEGER;
   return order.startsWith("-") ? value : -value;
 }

@@ -16,6 +16,11 @@ export const CASES: Readonly<Record<string, readonly Step[]>> = {
     during("the plugs are away", 1, step("change a safe state", "fan")),
   ],
   "a moved sensor": [step("move a sensor", "wall", "attic")],
+  "a plug that gets other watts, moves and is removed": [
+    step("change an appliance's watts", "freezer"),
+    step("move an actuator", "freezer", "lab"),
+    step("remove an actuator", "freezer"),
+  ],
   "a moved Pi": [step("move a Pi", 2, "hall")],
   "a kind that is left out": [step("leave out a kind", "wall")],
   "a corrected kind": [step("correct a kind")],

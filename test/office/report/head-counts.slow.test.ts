@@ -5,9 +5,11 @@ import test, { type TestContext } from "node:test";
 import { DAY_MS, HOUR_MS, MINUTE_MS } from "#base/time/time";
 import { networkFeature } from "#office/network/feature";
 import { phoneChange } from "#office/people/changes";
+import { countHeads } from "#office/people/head-count";
 import { reportFeature } from "#office/report/feature";
 import { headCountTable } from "#office/report/head-counts/tables";
 import type { ReportDocument } from "#office/report/schemas";
+import { roomsFeature } from "#office/rooms/feature";
 import { type MemoryPi, ROOT, type Sender } from "../../support/memory-office.ts";
 import { macOf, ScanningOffice } from "../network/scanning-office.ts";
 
@@ -74,8 +76,9 @@ test("each building's peak is stored after midnight, and is the same for all who
   for (const pi of pis) await pi.start();
   await office.run(15 * MINUTE_MS);
 
-  const builds = context.mock.method(spare.use(networkFeature), "views");
   await office.run(80 * MINUTE_MS);
+  const builds = context.mock.method(spare.use(networkFeature), "views");
+  assert.equal(countHeads(spare.context, spare.use(roomsFeature).known()).get("Boston"), 2);
   assert.equal(builds.mock.callCount(), 0, "counting doesn't build all hosts");
   assert.deepEqual(headCountTable.rows(lisbon.context.replica), [], "today isn't replicated");
   assert.deepEqual(await peopleOf(lisbon), []);
