@@ -206,12 +206,13 @@ function Figure({ figures, column, currency }: FigureProps) {
   const text = (amount: number) =>
     `${format.number(amount, Number.isInteger(amount) ? 0 : 1)}\u00a0${unit}`;
   if (column === "energy_kwh" && typeof figures.estimated_kwh === "number") {
-    const estimate = ESTIMATE_MARK + text(rounded(figures.estimated_kwh));
-    if (figures.energy_kwh === null) return <span>{estimate}</span>;
+    const estimate = text(rounded(figures.estimated_kwh));
+    if (figures.energy_kwh === null) return <span>{ESTIMATE_MARK + estimate}</span>;
 
     return (
       <span>
-        {text(rounded(figures.energy_kwh))} <small class="estimate">+&nbsp;{estimate}</small>
+        {text(rounded(figures.energy_kwh))}{" "}
+        <small class="estimate">+&nbsp;{t("estimatedPart", { amount: estimate })}</small>
       </span>
     );
   }
