@@ -102,7 +102,7 @@ test("each building's peak is stored after midnight, and is the same for all who
       ...sender,
       accepts: "text/csv",
     });
-    return JSON.stringify(await office.wait(request));
+    return String(await office.wait(request)).replaceAll('"', "");
   };
   for (const sender of [VISITOR, token]) {
     assert.deepEqual(await peopleOf(lisbon, "", sender), expected);
@@ -114,6 +114,7 @@ test("each building's peak is stored after midnight, and is the same for all who
   assert.deepEqual(await peopleOf(lisbon, "&building=Cambridge"), [["Cambridge", 2]]);
 
   for (const { host } of pis) host.parts.clock.step(6 * DAY_MS);
+  await office.run(5 * MINUTE_MS);
   const readSummary = () => office.wait(lisbon.use(reportFeature).summary());
   assert.match(await readSummary(), /Lisbon – 5 Jan: 2, 6 Jan: unknown/);
 
@@ -147,9 +148,10 @@ test("a partition leaves a gap only where no Pi could tell, and a removed Pi's d
   ];
   for (const pi of [lisbon, spare, boston]) assert.deepEqual(await peopleOf(pi), expected);
 
-  const { replica, self } = lisbon.context;
-  const removed = headCountTable.rowsIn(replica.state(boston.host.id)).map(({ entry }) => entry);
-  const copies = headCountTable.kept?.(replica, self, removed, 0) ?? [];
-  const kept = copies.map((copy) => headCountTable.read({ origin: self, ...copy })?.value);
-  assert.deepEqual(kept, [{ building: "Boston", room: "room-2", days: [{ day: 5, people: 2 }] }]);
+  boston.kill();
+  await office.run(MINUTE_MS);
+  await lisbon.call(`DELETE /v1/nodes/${boston.host.id}`);
+  await office.run(MINUTE_MS);
+  assert.ok(spare.context.replica.isRetired(boston.host.id));
+  for (const pi of [lisbon, spare]) assert.deepEqual(await peopleOf(pi), expected);
 });

@@ -103,6 +103,9 @@ test("a gap in the data counts as neither empty nor comfortable, and the future 
     cooling_h: null,
     cooling_empty_h: null,
     energy_kwh: null,
+    estimated_kwh: null,
+    cost: null,
+    estimated_cost: null,
     booked_h: 4,
     booked_empty_h: 1.85,
     temperature_min_degc: 18,
@@ -111,7 +114,9 @@ test("a gap in the data counts as neither empty nor comfortable, and the future 
   });
   assert.deepEqual(heat_map[0]?.slice(7, 14), [null, 1, 1, 0.15, 0, 0, null]);
   assert.deepEqual([report.until, report.next], ["2026-01-05T18:00:00.000Z", null]);
-  assert.deepEqual(report.days, [{ date: "2026-01-05", data: 0.313, use: 0.514 }]);
+  assert.deepEqual(report.days, [
+    { date: "2026-01-05", data: 0.313, use: 0.514, price_per_kwh: null },
+  ]);
 
   // The same day now comes from the cache, and is evaluated with different working hours.
   await pi.setOffice({ week: { monday: "09:00-10:00" } });
@@ -341,17 +346,25 @@ test("a name can't inject a formula into the CSV, or a replacement pattern into 
     floor: "-1",
     use: null,
   }));
-  const complete = async () => ({ period: WEEK, office: { use: 0.5 }, floors: [], rooms });
+  const complete = async () => ({
+    period: WEEK,
+    from: "2026-01-05",
+    office: { use: 0.5 },
+    floors: [],
+    rooms,
+    days: [],
+  });
 
   const answer = (await csvOperation?.run(
     { query: {}, caller: { accepts: "text/csv" }, context } as never,
     { complete } as never,
   )) as Encoded;
   assert.deepEqual(String(answer.body).split("\r\n"), [
-    "\uFEFFperiod,level,building,floor,room,name,use",
-    '"2026-W02","office",,,,,0.5',
+    "\uFEFFperiod,level,building,floor,room,name,use,currency,date,price_per_kwh,people,severity," +
+      "started_at,resolved_at,duration (s),alerts_complete,warnings_complete",
+    '"2026-W02","office",,,,,0.5,,,,,,,,,true,true',
     ...[`"'=HYPERLINK(""x"")"`, `"' +1"`, `"a;'@b"`, '"Café"'].map(
-      (name) => `"2026-W02","room",,-1,,${name},`,
+      (name) => `"2026-W02","room",,-1,,${name},,,,,,,,,,,`,
     ),
     "",
   ]);
@@ -371,7 +384,7 @@ test("a name can't inject a formula into the CSV, or a replacement pattern into 
 test("the CSV in °F converts only temperatures, and names their unit", async (t) => {
   const { context } = await new MemoryOffice(t).add("lab-pi", "lab");
   const office = { use: 0.5, temperature_min_degc: null, temperature_max_degc: 20 };
-  const complete = async () => ({ period: WEEK, office, floors: [], rooms: [] });
+  const complete = async () => ({ period: WEEK, office, floors: [], rooms: [], days: [] });
   const call = {
     query: { temperature_unit: "F" },
     caller: { accepts: "text/csv" },
@@ -379,5 +392,5 @@ test("the CSV in °F converts only temperatures, and names their unit", async (t
   } as never;
 
   const answer = (await csvOperation?.run(call, { complete } as never)) as Encoded;
-  assert.match(String(answer.body), /,temperature_max \(degF\)\r\n.*,0\.5,,68\r\n$/);
+  assert.match(String(answer.body), /,temperature_max \(degF\),.*\r\n.*,0\.5,,68,.*\r\n$/);
 });
