@@ -4,6 +4,7 @@ import * as v from "valibot";
 import { suchAs, typed } from "#base/settings/mistake";
 import { list, mapping, withDefault } from "#base/settings/schema-values";
 import { dayPartOf, isZone, WEEKDAYS, type Weekday } from "#base/time/week";
+import { DEFAULT_HOURS } from "./shared/default-hours.ts";
 
 // Each `*_ALLOWED` constant describes the valid values, for the error message "it must be …".
 const ZONE_ALLOWED = suchAs("a valid time zone,", '"Europe/Lisbon"', ' or "UTC"');
@@ -62,12 +63,7 @@ function isHoliday(text: string): boolean {
 /** The settings under `week`. */
 export const week = mapping({
   ...eachDay((day) =>
-    withDefault(
-      dayHours,
-      // The first five days are Monday to Friday.
-      WEEKDAYS.indexOf(day) < 5 ? "08:00-18:00" : "closed",
-      "The working hours on this day, or `closed`.",
-    ),
+    withDefault(dayHours, DEFAULT_HOURS[day], "The working hours on this day, or `closed`."),
   ),
   holidays: withDefault(
     list(holiday, "a list such as [12-25, 2027-03-26]"),

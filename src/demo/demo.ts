@@ -324,6 +324,7 @@ function printReady(
 
   const count = addresses.length === 1 ? "1 Pi" : `${addresses.length} Pis`;
   const source = recording ? `readings from ${recording.join(", ")}` : "simulated sensors";
+  const signed = nodes.flatMap(({ rooms }) => rooms).findLast(({ plan }) => plan.isBookable);
   const messages = recording ? "" : "The office's notifications will appear here. ";
   stdout(
     `\nThe demo office is running: ${count} with ${source}.\n\n` +
@@ -332,6 +333,7 @@ function printReady(
       `with the password "${DEMO_ADMINISTRATOR.password}"\n` +
       `  Pis         ${addresses.join("  ")}\n` +
       `  Try this    ${command} rooms --node ${office}\n` +
+      (signed ? `  Door sign   ${dashboard}sign?room=${signed.name} (take the room there)\n` : "") +
       `  Data        ${folder} (deleted when the demo stops)\n\n` +
       `${messages}Press Ctrl-C to stop.\n`,
   );

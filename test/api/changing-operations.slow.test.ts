@@ -160,6 +160,9 @@ test("every change is audited or routine, and no limited token reaches elsewhere
   await step("POST /v1/calendars/preview", [], calendar);
   await step("PUT /v1/calendars/{room}", ["lab"], calendar);
   await step("DELETE /v1/calendars/{room}", ["lab"]);
+  await step("POST /v1/bookings/{room}/take", ["lab"], { minutes: 15 });
+  await step("POST /v1/bookings/{room}/extend", ["lab"]);
+  await step("POST /v1/bookings/{room}/end", ["lab"]);
 
   await step("PUT /v1/people/{person}/hosts/{mac}", ["Ana", MAC]);
   await step("DELETE /v1/people/{person}/hosts/{mac}", ["Ana", MAC]);

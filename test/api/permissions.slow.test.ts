@@ -122,6 +122,9 @@ const ROWS: Readonly<Record<string, keyof typeof RESULTS>> = {
   "PUT /v1/calendars/{room}": "adminWrite",
   "GET /v1/bookings": "read",
   "GET /v1/bookings/{room}": "read",
+  "POST /v1/bookings/{room}/take": "use",
+  "POST /v1/bookings/{room}/extend": "use",
+  "POST /v1/bookings/{room}/end": "use",
   "DELETE /v1/calendars/{room}": "adminWrite",
   "POST /v1/calendars/preview": "adminWrite",
 
@@ -345,5 +348,10 @@ test("every kind of caller may do exactly what the table says", async (context) 
   const byOthers = events
     .filter(({ kind, who }) => kind !== "root" && who !== "admin" && who !== NORA.name)
     .map(({ kind, who, key }) => `${kind === "token" ? who : kind} ${key.split("/")[0]}`);
-  assert.deepEqual([...new Set(byOthers)].sort(), ["use switch", "use target", "visitor target"]);
+  assert.deepEqual([...new Set(byOthers)].sort(), [
+    "use switch",
+    "use target",
+    "visitor taken-room",
+    "visitor target",
+  ]);
 });

@@ -72,6 +72,7 @@ const REQUIRED: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {
   "PUT /v1/network/{mac}": { name: "Laser printer" },
   "PUT /v1/plan/places/{room}": { x: 0.5, y: 0.5 },
   "PUT /v1/calendars/{room}": { address: "https://calendar.example/lab.ics" },
+  "POST /v1/bookings/{room}/take": { minutes: 15 },
   "POST /v1/tokens": { name: "Script", role: "push" },
   "POST /v1/plan/pictures": { type: "image/png", data: "AAAA" },
   "POST /v1/rooms": { name: "Sala de reuniões" },

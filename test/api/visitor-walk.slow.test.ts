@@ -44,6 +44,7 @@ async function readChoices(pi: MemoryPi) {
   const thermostats = await pi.call<ThermostatDocument[]>("GET /v1/thermostats");
   const actuators = await pi.call<ActuatorDocument[]>("GET /v1/actuators");
   return {
+    booked: rooms.filter(({ state }) => state === "booked").map(({ room }) => room),
     targets: rooms
       .flatMap(({ room, targets }) =>
         Object.entries(targets).map(([kind, { value }]) => `${room} ${kind} ${value}`),
@@ -130,6 +131,7 @@ test("nothing that a visitor changes in a room is in force two days later", asyn
 
   assert.deepEqual(effective, [
     "POST /mcp",
+    "POST /v1/bookings/{room}/take",
     "PATCH /v1/thermostats/{room}",
     "PUT /v1/targets/{room}/{kind}",
     "DELETE /v1/targets/{room}/{kind}",

@@ -219,6 +219,9 @@ export const REQUESTS: Readonly<Record<string, readonly Variant[]>> = {
   ),
   "PUT /v1/targets/{room}/{kind}": withBodies({ value: 27 }, { value: 60 }, { value: 700 }),
   "DELETE /v1/targets/{room}/{kind}": PLAIN,
+  "POST /v1/bookings/{room}/take": withBodies({ minutes: 60 }),
+  "POST /v1/bookings/{room}/extend": PLAIN,
+  "POST /v1/bookings/{room}/end": PLAIN,
 };
 
 /** The names of the real operations that admit a visitor. */

@@ -216,7 +216,7 @@ test("the wall screen reloads itself after a failed download and after an update
 });
 
 /** A page script that lists the parts of a door sign that overflow their container. */
-const SIGN_CUT_OFF = `[...document.querySelectorAll(".door-top > *, .door-state > *, .door-details > *")]
+const SIGN_CUT_OFF = `[...document.querySelectorAll(".door-top > *, .door-state > *, .door-details > *, .take-buttons > *")]
   .filter((one) => {
     const [box, around] = [one, one.parentElement].map((part) => part.getBoundingClientRect());
     return box.top < around.top - 1 || box.bottom > around.bottom + 1 || box.right > around.right + 1;

@@ -37,6 +37,7 @@ export interface Catalogues {
   people: typeof import("../../locales/en/people.json");
   report: typeof import("../../locales/en/report.json");
   "room-page": typeof import("../../locales/en/room-page.json");
+  "take-room": typeof import("../../locales/en/take-room.json");
   "room-panel": typeof import("../../locales/en/room-panel.json");
   updates: typeof import("../../locales/en/updates.json");
   week: typeof import("../../locales/en/week.json");

@@ -8,9 +8,13 @@ const ACTIONS = ["click", "submit", "beforeinput", "drop"];
 /** Events that keep their default action, so that people can scroll and tab out of the frame. */
 const GESTURES = ["pointerdown", "pointerup", "keydown", "keyup", "input", "change"];
 
+export function isFramed(): boolean {
+  return window.top !== window;
+}
+
 /** Makes the page ignore all input if it is in a frame. */
 export function ignoreInputIfFramed(): void {
-  if (window.top === window) return;
+  if (!isFramed()) return;
 
   const ignore = (event: Event) => {
     event.stopImmediatePropagation();

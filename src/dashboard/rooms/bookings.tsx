@@ -68,7 +68,7 @@ export function BookingList({ calendar }: Props) {
           <b>
             {format.officeClock(booking.from)}–{format.officeClock(booking.to, booking.from)}
           </b>{" "}
-          <span>{booking.title}</span>
+          <span>{booking.taken ? t("bookings.taken") : booking.title}</span>
         </li>
       ))}
     </ul>

@@ -29,6 +29,7 @@ import { RoomCard } from "./room-card.tsx";
 import { isSortedByReading, roomColumns } from "./room-columns.tsx";
 import { isFree, needsAttention, type RoomRow, roomRows, searchText } from "./room-rows.ts";
 import { ScreenLink } from "./screen-link.tsx";
+import { seatsFilters } from "./seats-filter.ts";
 import { useLiveRooms } from "./shown-rooms.ts";
 import { UnlessWaiting } from "./unless-waiting.tsx";
 
@@ -173,6 +174,9 @@ function Rooms({ office, size, children }: RoomsProps) {
     ],
   };
   const placeFilters = hasFloors ? [byFloor] : [];
+  // The size only matters to someone who is looking for a free room.
+  const isChoosing = query.get("show") === "free" || query.has("seats");
+  const bySeats = isChoosing ? seatsFilters(rows, query.get("seats"), t) : [];
   const floor = byFloor.options.find(({ value }) => hasFloors && value === query.get("floor"));
 
   // Rooms are only rendered gradually in the default order, because sorting and filtering need all
@@ -207,7 +211,7 @@ function Rooms({ office, size, children }: RoomsProps) {
         columns={view === "plan" ? [] : roomColumns(rows, t)}
         searchText={searchText}
         searchLabel={t("roomList.filter")}
-        filters={size === "large" ? placeFilters : [...placeFilters, byState]}
+        filters={[...placeFilters, ...(size === "large" ? [] : [byState]), ...bySeats]}
         counted={size === "large" ? byState.options : undefined}
         layout={layouts[view]}
         empty={null}

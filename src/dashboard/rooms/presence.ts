@@ -28,6 +28,11 @@ export function stateClass({ state }: RoomDocument): string {
   return state === "empty" ? "shared" : state;
 }
 
+/** Whether a room has a calendar. A room without one also has bookings while it is taken. */
+export function hasCalendar(bookings: BookingsDocument | undefined): boolean {
+  return bookings !== undefined && !bookings.without_calendar;
+}
+
 /** Whether bookings may be missing, because the calendar has a problem or has never been read. */
 export function isOutdated({ updated_at, problem }: BookingsDocument): boolean {
   return updated_at === null || problem !== undefined;

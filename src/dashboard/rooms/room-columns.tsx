@@ -72,6 +72,15 @@ export function roomColumns(
         room.state_reason !== "no-source" && <StateCell room={room} calendar={calendar} />,
       sortValue: ({ room }) => rankIn(STATE_ORDER, room.state),
     },
+    {
+      key: "seats",
+      title: t("roomList.seats"),
+      type: "number",
+      firstOrder: "descending",
+      onPhone: "labelled",
+      cell: ({ room }) => room.seats,
+      sortValue: ({ room }) => room.seats,
+    },
     readingColumn("temperature"),
     {
       key: "day",

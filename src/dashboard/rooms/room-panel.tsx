@@ -3,7 +3,9 @@
 import { useState } from "preact/hooks";
 import { tidyName } from "#base/text/name";
 import { isRoomName, PLACE_LENGTH_MAX, ROOM_NAME_LENGTH_MAX } from "#base/text/room-name";
+import type { WrittenHours } from "#base/time/week";
 import { COMFORT_KINDS } from "#config/shared/comfort-range";
+import { SEATS_MAX } from "#config/shared/seats";
 import type { FeedCheckDocument } from "#office/calendars/schemas";
 import type { NewRoom, RoomDocument } from "#office/rooms/schemas";
 import type { LiveOffice } from "../connection/office.ts";
@@ -14,6 +16,7 @@ import { settingsTexts } from "../forms/settings-texts.ts";
 import { useConfirmMove } from "../forms/use-confirm-move.tsx";
 import { useSaveEdit } from "../forms/use-save-edit.tsx";
 import { valueText } from "../forms/value-text.ts";
+import { dayTexts } from "../forms/week-hours.tsx";
 import {
   focusOnOpen,
   SecondaryButton,
@@ -25,6 +28,8 @@ import { compareNames, roomName, roomText } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { ComfortFields } from "./comfort-fields.tsx";
 import { DeleteRoom } from "./delete-room.tsx";
+import { HoursFields } from "./hours-fields.tsx";
+import { hasCalendar } from "./presence.ts";
 import "./room-panel.css";
 
 const ADDRESS_LENGTH_MAX = 2_000;
@@ -40,7 +45,12 @@ interface Props {
  * The fields that the user has edited. Only these are saved, so that someone else's changes to the
  * other fields aren't overwritten.
  */
-type Edited = Partial<NewRoom>;
+type Edited = Partial<Omit<NewRoom, "seats" | "hours">> & {
+  readonly seats?: number | undefined;
+  readonly hours?: RoomDocument["hours"] | null;
+};
+
+type Place = Pick<RoomDocument, "floor" | "building">;
 
 export function RoomPanel({ office, room: existingRoom, close }: Props) {
   // If a new room is saved but its calendar isn't, the panel goes on to edit that room.
@@ -49,7 +59,9 @@ export function RoomPanel({ office, room: existingRoom, close }: Props) {
 
   const tCommon = useTexts("common");
   const t = useTexts("room-panel");
-  const texts = settingsTexts(useLocale());
+  const locale = useLocale();
+  const texts = settingsTexts(locale);
+  const days = dayTexts(locale);
   const [edited, setEdited] = useState<Edited>({});
   // The room, with each field as it was before the user edited it.
   const [original, setOriginal] = useState<RoomDocument>();
@@ -63,7 +75,8 @@ export function RoomPanel({ office, room: existingRoom, close }: Props) {
   const [error, setError] = useActionError();
 
   const { name = room ? roomText(room.room, room.name) : "" } = edited;
-  const hasCalendar = room !== undefined && office.bookings.has(room.room);
+  const isConnected = room !== undefined && hasCalendar(office.bookings.get(room.room));
+  const { seats, hours } = valuesOf({ ...room, ...edited });
   const placeField = (field: PlaceProps["field"], label: string) => (
     <PlaceField
       office={office}
@@ -77,7 +90,7 @@ export function RoomPanel({ office, room: existingRoom, close }: Props) {
   const edit = (fields: Edited) => {
     // Untouched fields keep following the live data. For an edited field, remember the value that
     // the user started from, so that a conflicting change can be detected.
-    const startingValues = Object.entries(original ?? {}).filter(([field]) => field in edited);
+    const startingValues = Object.keys(edited).map((field) => [field, Object(original)[field]]);
     setOriginal(room && { comfort_range: {}, ...room, ...Object.fromEntries(startingValues) });
     setEdited({ ...edited, ...fields });
   };
@@ -96,6 +109,8 @@ export function RoomPanel({ office, room: existingRoom, close }: Props) {
     floor: tCommon("floorLabel"),
     building: t("building"),
     bookable: t("bookable"),
+    seats: t("seats"),
+    hours: t("hours"),
   };
   const labelOfMistake = (place: readonly string[]) => {
     const key = place.at(-1) ?? "";
@@ -103,7 +118,10 @@ export function RoomPanel({ office, room: existingRoom, close }: Props) {
   };
 
   const saveRoom = (before: RoomDocument | undefined) => {
-    if (before === undefined) return send<RoomDocument>("POST", "/v1/rooms", valuesOf(edited));
+    if (before === undefined) {
+      const values = { ...valuesOf(edited), hours: edited.hours ?? undefined };
+      return send<RoomDocument>("POST", "/v1/rooms", values);
+    }
 
     const resource = `/v1/rooms/${before.room}`;
     const base = valuesOf(before);
@@ -116,9 +134,15 @@ export function RoomPanel({ office, room: existingRoom, close }: Props) {
         base,
         edited: after,
         valuesOf,
-        labelOf: (path) => labels[path.join(".")] ?? texts.names.title(path.join(".")),
-        textOf: (path, value) =>
-          typeof value === "string" ? value : valueText(path.join("."), value, texts),
+        labelOf: (path) =>
+          isDay(path)
+            ? days.labelOf(path)
+            : (labels[path.join(".")] ?? texts.names.title(path.join("."))),
+        textOf: (path, value) => {
+          if (isDay(path)) return days.textOf(path, value);
+          if (path[0] === "hours") return t(value ? "hoursChoices.own" : "hoursChoices.office");
+          return typeof value === "string" ? value : valueText(path.join("."), value, texts);
+        },
       });
     return confirmMove({ name: roomName(before.room), preview }, saveFields);
   };
@@ -197,6 +221,19 @@ export function RoomPanel({ office, room: existingRoom, close }: Props) {
           </div>
           {placeField("floor", tCommon("floorLabel"))}
           {placeField("building", t("building"))}
+          <div>
+            <label for="room-seats">{t("seats")}</label>
+            <input
+              id="room-seats"
+              type="number"
+              min={1}
+              max={SEATS_MAX}
+              value={seats ?? ""}
+              onInput={({ currentTarget: { value } }) =>
+                edit({ seats: value === "" ? undefined : Number(value) })
+              }
+            />
+          </div>
           <div class="wide">
             <label>
               <input
@@ -221,14 +258,18 @@ export function RoomPanel({ office, room: existingRoom, close }: Props) {
               onInput={(event) => setCalendarAddress(event.currentTarget.value)}
             />
             <p class="note" id="room-calendar-hint">
-              {hasCalendar ? t("calendarIsSet") : t("calendarHint")}
+              {isConnected ? t("calendarIsSet") : t("calendarHint")}
             </p>
-            {hasCalendar && (
+            {isConnected && (
               <SmallButton onClick={() => removeCalendar(room.room)}>
                 {t("removeCalendar")}
               </SmallButton>
             )}
           </div>
+          <HoursFields
+            hours={hours as WrittenHours | null}
+            change={(next) => edit({ hours: next })}
+          />
           <ComfortFields
             limits={edited.comfort_range ?? room?.comfort_range ?? {}}
             change={(limits) => edit({ comfort_range: limits })}
@@ -283,13 +324,23 @@ function PlaceField({ office, field, label, value, change }: PlaceProps) {
   );
 }
 
-/** Returns the fields that the panel edits. An empty floor or building becomes undefined. */
-function valuesOf({ name, floor, building, bookable, comfort_range = {} }: Edited | RoomDocument) {
+function isDay(path: readonly string[]): boolean {
+  return path[0] === "hours" && path.length > 1;
+}
+
+/**
+ * Returns the fields that the panel edits. An empty floor or building becomes undefined. The hours
+ * become null, which makes a patch remove them as a whole and not day by day.
+ */
+function valuesOf(room: Omit<Edited, keyof Place> & Partial<Place>) {
+  const { name, floor, building, bookable, seats, hours = null, comfort_range = {} } = room;
   return {
     name: name && tidyName(name),
     floor: tidyName(floor ?? "") || undefined,
     building: tidyName(building ?? "") || undefined,
     bookable,
+    seats,
+    hours,
     comfort_range,
   };
 }

@@ -1,5 +1,6 @@
-// The door sign, which shows on a tablet whether one room is free. It is designed to be read from
-// three metres away, and to run unattended. The URL's `room` parameter selects the room.
+// The door sign, which shows on a tablet whether one room is free, and lets people take it. It is
+// designed to be read from three metres away, and to run unattended. The URL's `room` parameter
+// selects the room.
 
 import "./door-sign.css";
 import type { BookingsDocument } from "#office/calendars/schemas";
@@ -12,9 +13,10 @@ import type { LiveOffice } from "../connection/office.ts";
 import { useRead } from "../connection/use-read.ts";
 import { floorTitle } from "../floors/floors.tsx";
 import { BookingList } from "../rooms/bookings.tsx";
-import { bookedUntil, freeUntil, presenceText } from "../rooms/presence.ts";
+import { bookedUntil, freeUntil, hasCalendar, presenceText } from "../rooms/presence.ts";
 import { currentTemperature } from "../rooms/room-card.tsx";
 import { useShownRoom } from "../rooms/shown-rooms.ts";
+import { TakeRoom } from "../rooms/take-room.tsx";
 import { roomName } from "../texts/format.ts";
 import { type Locale, useLocale } from "../texts/locale.ts";
 import { nearestRoom } from "./nearest-room.ts";
@@ -66,6 +68,7 @@ export function DoorSign({ office, connection }: ScreenProps) {
     <main class={`door-sign ${state}`} ref={useShownRoom<HTMLElement>(ROOM)}>
       <div class="door-top">
         <h1 style={{ "--length": name.length }}>{name}</h1>
+        {room?.seats !== undefined && <small>{t("seats", { count: room.seats })}</small>}
         <p>{clock}</p>
       </div>
       <div class="door-state" role="status">
@@ -79,7 +82,7 @@ export function DoorSign({ office, connection }: ScreenProps) {
       </div>
       {room && (
         <div class="door-details">
-          {calendar && (
+          {calendar && hasCalendar(calendar) && (
             <section class="door-bookings">
               <h2>{t("bookings.title")}</h2>
               <BookingList calendar={calendar} />
@@ -89,6 +92,7 @@ export function DoorSign({ office, connection }: ScreenProps) {
           <Air room={room} />
         </div>
       )}
+      {room && <TakeRoom place="sign" room={room} calendar={calendar} />}
     </main>
   );
 }
@@ -139,6 +143,7 @@ function NearestRoom({ office, from }: { office: LiveOffice; from: RoomDocument 
   const next = calendar && freeUntil(calendar);
   const details = [
     floorKey(room) !== floorKey(from) && floorTitle(room, t),
+    room.seats !== undefined && t("seats", { count: room.seats }),
     next && format.isOfficeToday(next) && t("doorSign.until", { time: format.officeClock(next) }),
   ];
   return (

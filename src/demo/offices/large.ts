@@ -58,6 +58,8 @@ function planRoom(name: string, index: number): RoomPlan {
     co2PerPersonPpm: 65 + (index % 4) * 5,
     hasCalendar,
     isBookable: hasCalendar || name in BOOTHS,
+    ...(hasCalendar && { seats: 4 + (index % 3) * 4 }),
+    ...(name in BOOTHS && { seats: 1 }),
     ...(HEATED.includes(name) && { warmth: -2.5, actuator: { ...heater, kind: "heating" } }),
     ...windowOf(name),
     ...STAGED[name],

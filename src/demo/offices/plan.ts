@@ -32,6 +32,7 @@ export interface RoomPlan {
   /** The room's floor, and its centre as shares of the floor picture's width and height. */
   readonly place?: { readonly floor: string; readonly x: number; readonly y: number };
   readonly isBookable?: boolean;
+  readonly seats?: number;
   readonly hasCalendar?: boolean;
   /** Whether the room's door stays closed while the other rooms are aired as the demo starts. */
   readonly isNeverAired?: boolean;

@@ -44,6 +44,7 @@ export const SMALL_OFFICE: OfficePlan = {
       co2PerPersonPpm: 450,
       kinds: [...CLIMATE_KINDS, "count"],
       isBookable: true,
+      seats: 8,
       hasCalendar: true,
       actuator: { id: "fan", kind: "ventilation", switchName: "Fan" },
     },
@@ -64,6 +65,7 @@ export const SMALL_OFFICE: OfficePlan = {
       // The lab is too cold without its heater, so raising the target has an effect at any hour.
       warmth: -3,
       isBookable: true,
+      seats: 4,
       // The thermostat has just been turned up, so the heater is running when the demo starts.
       actuator: { id: HEATER.id, kind: "heating", comfort: 22.5, formerComfort: 21 },
     },

@@ -106,6 +106,8 @@ export interface LwwMapDeclaration<K, V> extends TableDeclaration<K>, Pick<Table
    * change every day, or only along with another table.
    */
   readonly logCategory?: "access" | "routine";
+  /** Set if neither the rows nor the audit log may reveal who made a change. */
+  readonly isAnonymous?: true;
   /**
    * Whether a key holds a person's name or a secret. All Pis drop the replaced values of such a key
    * and wipe them from their files, even if the Pi that wrote them is offline.
@@ -229,6 +231,7 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
   readonly example: LwwMapDeclaration<K, V>["example"];
   readonly log: LwwMapDeclaration<K, V>["log"];
   readonly logCategory: LwwMapDeclaration<K, V>["logCategory"];
+  readonly isAnonymous: LwwMapDeclaration<K, V>["isAnonymous"];
   privateKeys?(key: K): boolean;
 
   constructor(private readonly declaration: LwwMapDeclaration<K, V>) {
@@ -237,6 +240,7 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
     this.example = declaration.example;
     this.log = declaration.log;
     this.logCategory = declaration.logCategory;
+    this.isAnonymous = declaration.isAnonymous;
     if (declaration.isPrivate) this.privateKeys = declaration.isPrivate;
   }
 

@@ -13,9 +13,13 @@ import { orRefuse, Refused } from "#feature/operation";
 import type { Requester } from "#feature/permission";
 import type { AnyLwwMap, Written } from "#mesh/tables/lww-map";
 import { explainWriteFailure } from "#mesh/tables/table";
+import { SOMEONE } from "../network/shared/unnamed-authors.ts";
 import { type AuditedChange, describeChanges } from "./audit/change-events.ts";
 import { recordEvents } from "./audit/write.ts";
 import { checkQuota } from "./quotas.ts";
+
+/** The author of changes to tables that record no name. They share the visitors' quota. */
+const NO_ONE_IN_PARTICULAR: Author = { kind: "visitor", name: SOMEONE };
 
 /** A valid change with its table. */
 interface PreparedChange extends Change {
@@ -66,9 +70,11 @@ export function storeChanges(
   context: FeatureContext,
   preparedChanges: readonly PreparedChange[],
   requester: Requester,
-  author: Author,
+  sender: Author,
 ): void {
   const { mesh, replica } = context;
+  const isAnonymous = preparedChanges.every(({ table }) => table.isAnonymous);
+  const author = isAnonymous ? NO_ONE_IN_PARTICULAR : sender;
   const isAdministrator = requester.role === "admin";
   // Skip deletions of rows that don't exist, or anyone could fill a Pi with tombstones.
   const changes = preparedChanges.filter(

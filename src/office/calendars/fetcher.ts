@@ -18,8 +18,6 @@ import { compareTexts } from "#mesh/protocol/crdt/lattice";
 import { ofTables } from "#mesh/tables/cached";
 import type { OwnRow } from "#mesh/tables/single-writer-table";
 import { devicesFeature } from "../devices/feature.ts";
-import { lastReadings, storedReading, writeReadings } from "../devices/stored-readings.ts";
-import { sampleTable } from "../devices/tables.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { type BookingsRecord, bookingsTable } from "../rooms/bookings.ts";
 import { settingsFeature } from "../settings/feature.ts";
@@ -29,7 +27,7 @@ import { readFeed } from "./feed/start-reader.ts";
 import { calendarTable } from "./tables.ts";
 
 const CHECK_MS = 5_000;
-/** How often a feed is fetched, and how often an unchanged `booked` reading is written again. */
+/** How often a feed is fetched. */
 const REFRESH_MS = 5 * MINUTE_MS;
 /** The pause after a first failure. It doubles with each further failure. */
 const RETRY_MS_FIRST = 5_000;
@@ -185,15 +183,12 @@ export class FeedFetcher implements Service {
       if (assigned.some((calendar) => calendar.room === room && calendar.feed === value.feed))
         continue;
       bookingsTable.delete(context, room);
-      // Also delete the reading that `recordBooked` wrote.
-      sampleTable.delete(context, `@${room}`);
       attempts.delete(room);
     }
 
     // Stop here if this Pi has no feeds, or if the office's clock has never been set.
     const nowMs = assigned.length > 0 ? use(nodesFeature).time.nowMs() : 0;
     if (nowMs < CLOCK_SET_S * 1_000) return;
-    for (const calendar of assigned) this.recordBooked(calendar, nowMs);
 
     // A feed is due immediately (`nextMs: 0`) if it is new, or if its query has changed, as it does
     // every midnight.
@@ -266,28 +261,5 @@ export class FeedFetcher implements Service {
       bookingsTable.set(context, room, row);
     }
     this.check();
-  }
-
-  /**
-   * Records whether the room is booked now as a reading, so that it appears in the history. The
-   * sensor's ID starts with "@", so it can't collide with the ID of a device.
-   */
-  private recordBooked({ room, rows }: Calendar, nowMs: Millis): void {
-    const { context } = this;
-    const sensor = `@${room}`;
-    const { bookings = [], unplaced, untilMs = 0 } = this.rowOf(room)?.value ?? {};
-    if (!isCovered(untilMs, nowMs) || !rows.some(({ origin }) => origin === context.self)) return;
-
-    const isBooked = bookings.some((booking) => isDuring(booking, nowMs));
-    if (!isBooked && unplaced?.periods.some((period) => isDuring(period, nowMs))) return;
-
-    const value = Number(isBooked);
-    const [last] = lastReadings(context, sensor);
-    // Skip a recent, unchanged value, unless it was `restored` from disk after a restart.
-    if (last?.value === value && last.ageMs < REFRESH_MS && !last.restored) return;
-
-    const reading = { sensor, value, room, simulated: false, everyMs: REFRESH_MS };
-    const stored = storedReading(context, { ...reading, kind: "booked" }, undefined);
-    writeReadings(context, sensor, [stored]);
   }
 }

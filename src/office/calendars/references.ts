@@ -1,10 +1,10 @@
 // Declares what the tables of the calendars feature refer to. See `feature/reference.ts`.
 
 import { nameOfRoomKey } from "#base/text/room-name";
-import { type Reference, records } from "#feature/reference";
+import { parts, type Reference, records } from "#feature/reference";
 import { bookingsTable } from "../rooms/bookings.ts";
 import { roomTable } from "../rooms/tables.ts";
-import { calendarTable } from "./tables.ts";
+import { calendarTable, takenTable } from "./tables.ts";
 
 export const CALENDAR_REFERENCES: readonly Reference[] = [
   {
@@ -18,5 +18,6 @@ export const CALENDAR_REFERENCES: readonly Reference[] = [
         return { room, removal: calendarTable.change(key), shownAs };
       }),
   },
+  parts(takenTable, ["room"], (room) => ({ room })),
   ...records(["room"], bookingsTable),
 ];

@@ -1,10 +1,12 @@
-// The API's schemas for the bookings of rooms, and for setting and testing a calendar feed.
+// The API's schemas for the bookings of rooms, for taking a room, and for setting and testing a
+// calendar feed.
 
 import * as v from "valibot";
 import { described, list, optionalField, time, wholeNumber, word } from "#feature/fields";
 import { CALENDAR_STATES } from "../rooms/views.ts";
+import { TAKE_MINUTES } from "./shared/taking.ts";
 
-/** The bookings of a room that has a calendar. */
+/** The bookings of a room that has a calendar or is taken. */
 export const bookingsSchema = v.object({
   room: v.string(),
   now: described(
@@ -12,8 +14,23 @@ export const bookingsSchema = v.object({
     "Whether the room is booked right now. To find out whether it is free, use the room's `state`.",
   ),
   bookings: described(
-    list(v.object({ from: time, to: time, title: v.exactOptional(v.string()) })),
+    list(
+      v.object({
+        from: time,
+        to: time,
+        title: v.exactOptional(v.string()),
+        taken: optionalField(v.literal(true), "Set if this booking isn't in a calendar."),
+      }),
+    ),
     "The current bookings and the bookings for the next week, sorted by start time.",
+  ),
+  taken: optionalField(
+    v.object({ from: time, to: time, can_extend: v.boolean() }),
+    "The period for which someone has taken the room. It is also one of the `bookings`.",
+  ),
+  without_calendar: optionalField(
+    v.literal(true),
+    "Set if the room has no calendar. Such a room is only listed while it is taken.",
   ),
   unknown_periods: optionalField(
     list(v.object({ from: time, to: time })),
@@ -31,6 +48,18 @@ export const bookingsSchema = v.object({
   ),
 });
 export type BookingsDocument = v.InferOutput<typeof bookingsSchema>;
+
+export const takeBody = v.pipe(
+  v.strictObject({
+    minutes: described(
+      v.picklist(TAKE_MINUTES, "Take the room for 15, 30 or 60 minutes."),
+      "How long to take the room for, in minutes.",
+    ),
+  }),
+  v.examples([{ minutes: 30 }]),
+);
+
+export const takenSchema = v.object({ room: v.string(), from: time, to: time });
 
 const ADDRESS_RULE = "A calendar address must start with https:// or webcal://.";
 /** A feed's address. It is a secret, so the error messages never repeat it. */

@@ -2,7 +2,8 @@
 // arises when a row is changed on two Pis concurrently. The tables are last-writer-wins (LWW) maps,
 // so one of the changes is lost.
 //
-// The other LWW maps hold Watercooler's own records, or rows that are only ever added.
+// The other LWW maps hold Watercooler's own records, or rows that are only ever added. Taken rooms
+// aren't listed either, because people settle such a conflict at the door.
 // `test/office/conflicts/every-table.slow.test.ts` makes sure that no table is forgotten.
 
 import { mappingOf } from "#base/settings/values";

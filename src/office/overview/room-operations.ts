@@ -10,10 +10,12 @@ import { placeFilter } from "#feature/place-filter";
 import { roomChange } from "../rooms/changes.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { findRoom } from "../rooms/find-room.ts";
+import { hoursChanges } from "../rooms/own-hours.ts";
 import { planRoomAddition, planRoomDeletion } from "../rooms/room-lifecycle.ts";
 import { knownRoom, knownView } from "../rooms/room-of-request.ts";
 import { newRoomBody, roomDocument, roomSchema, roomSettingsBody } from "../rooms/schemas.ts";
 import type { RoomDetails } from "../rooms/views.ts";
+import { availabilityFilter } from "./availability-filter.ts";
 import type { RoomOverview } from "./rooms.ts";
 
 /** "library" is the example in the API's documentation, where an earlier example adds that room. */
@@ -29,7 +31,7 @@ export const roomDocumentOperations: readonly Operation<{ rooms: RoomOverview }>
     at: "GET /v1/rooms",
     summary: "List rooms with their latest readings",
     returns: list(roomSchema),
-    filters: [placeFilter],
+    filters: [placeFilter, availabilityFilter],
     run: (_, { rooms }) => rooms.list().map(roomDocument),
   }),
   operation({
@@ -51,7 +53,7 @@ export const roomDocumentOperations: readonly Operation<{ rooms: RoomOverview }>
     answers: { 201: "The new room.", 409: NAME_TAKEN },
     run: async ({ body, caller, context }, { rooms }) => {
       const { room, changes } = planRoomAddition(body, context.use(roomsFeature));
-      await caller.change(changes);
+      await caller.change([...changes, ...hoursChanges(context, room, body.hours)]);
       return roomDocument(knownView(room, rooms));
     },
   }),
@@ -64,14 +66,16 @@ export const roomDocumentOperations: readonly Operation<{ rooms: RoomOverview }>
     returns: roomSchema,
     answers: { 404: NO_ROOM, 409: NAME_TAKEN },
     versionOf: ({ params }, { rooms }) => settingsOf(params.room, rooms),
-    run: async ({ params, body, caller }, { rooms }) => {
-      const { room, name, floor, building, bookable, comfort_range } = knownView(
-        params.room,
-        rooms,
-      );
-      const stored = { name, floor, building, bookable, comfort_range };
-      const fields = mergePatch(stored, body) as RoomDetails;
-      await caller.change([roomChange({ room }, fields)]);
+    run: async ({ params, body, caller, context }, { rooms }) => {
+      const { hours, ...patch } = body;
+      const view = knownView(params.room, rooms);
+      const { room, name, floor, building, bookable, seats, comfort_range } = view;
+      const stored = { name, floor, building, bookable, seats, comfort_range };
+      const fields = mergePatch(stored, patch) as RoomDetails;
+      // The hours have a row of their own, so a request for them alone leaves the room's as it is.
+      const isOnlyHours = hours !== undefined && Object.keys(patch).length === 0;
+      const edited = isOnlyHours ? [] : [roomChange({ room }, fields)];
+      await caller.change([...edited, ...hoursChanges(context, room, hours)]);
       return roomDocument(knownView(room, rooms));
     },
   }),
@@ -107,6 +111,9 @@ export const roomDocumentOperations: readonly Operation<{ rooms: RoomOverview }>
 /** Returns a room's editable fields for its ETag, so that new readings don't change the ETag. */
 function settingsOf(text: string, rooms: RoomOverview): object | undefined {
   const key = findRoom(text, rooms.known());
-  const view = rooms.known().find(({ room }) => room === key);
-  return view && [view.name, view.floor, view.building, view.bookable, view.comfort_range];
+  const view = key === undefined ? undefined : rooms.get(key);
+  if (view === undefined) return undefined;
+
+  const { name, floor, building, bookable, comfort_range, seats, ownHours } = view;
+  return [name, floor, building, bookable, comfort_range, seats, ownHours];
 }

@@ -55,8 +55,10 @@ export function roomChange(room: KnownRoom | RoomDocument, changed: RoomDetails)
   const notBookable = (changed.bookable ?? room.bookable) === false && { bookable: false };
   const limits = changed.comfort_range ?? room.comfort_range ?? {};
   const range = Object.keys(limits).length > 0 && { comfort_range: limits };
+  const { seats = room.seats } = changed;
 
-  return roomTable.change(room.room, { ...Object.fromEntries(fields), ...notBookable, ...range });
+  const settings = { ...notBookable, ...(seats !== undefined && { seats }), ...range };
+  return roomTable.change(room.room, { ...Object.fromEntries(fields), ...settings });
 }
 
 /** Returns the changes that store a floor plan picture, replacing any picture in the same slot. */

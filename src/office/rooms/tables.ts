@@ -15,7 +15,7 @@ import { keyOfParts, nameKey, nodeKey, numberKey, singleKey, wordKey } from "#me
 import { lwwMap } from "#mesh/tables/lww-map";
 import { nodeIdField, singleWriterTable } from "#mesh/tables/single-writer-table";
 import { sensorKey } from "../devices/tables.ts";
-import { placeSchema, planPictureSchema, storedPlaceName } from "./schemas.ts";
+import { placeSchema, planPictureSchema, seatCount, storedPlaceName } from "./schemas.ts";
 import { PARTS_MAX, PICTURES_MAX } from "./shared/plan-limits.ts";
 
 const lists = ["rooms"];
@@ -69,6 +69,7 @@ export const roomTable = lwwMap({
     floor: v.optional(storedPlaceName),
     building: v.optional(storedPlaceName),
     bookable: v.optional(v.boolean("Use true or false.")),
+    seats: v.optional(seatCount),
     comfort_range: v.optional(v.object(OWN_COMFORT_LIMITS)),
     /** See `room-lifecycle.ts`. */
     deleted: v.optional(v.literal(true)),

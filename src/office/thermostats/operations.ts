@@ -2,17 +2,15 @@
 
 import * as v from "valibot";
 import type { Change } from "#base/change";
-import { mappingOf, mergePatch, type Values } from "#base/settings/values";
-import type { WrittenHours } from "#base/time/week";
 import { list, roomParameter } from "#feature/fields";
 import { type Call, type Operation, operation, orRefuse, Refused } from "#feature/operation";
 import type { Requester } from "#feature/permission";
 import { placeFilter } from "#feature/place-filter";
 import { roomsFeature } from "../rooms/feature.ts";
+import { hoursChanges } from "../rooms/own-hours.ts";
 import { knownRoom } from "../rooms/room-of-request.ts";
 import { targetTable } from "../rooms/tables.ts";
 import { type Field, type ThermostatValue, thermostatTable } from "../rooms/targets/tables.ts";
-import { settingsFeature } from "../settings/feature.ts";
 import { presetChange } from "./changes.ts";
 import { type ThermostatDocument, thermostatBody, thermostatSchema } from "./schemas.ts";
 import type { Thermostats } from "./thermostats.ts";
@@ -47,7 +45,7 @@ export const thermostatOperations: readonly Operation<Thermostats>[] = [
     versionOf: thermostatVersion,
     answers: {
       200: "The updated thermostat.",
-      404: NO_THERMOSTAT,
+      404: `${NO_THERMOSTAT} To set the hours of any room, use \`PATCH /v1/rooms/{room}\`.`,
       422: "The room has no devices that support this mode.",
     },
     run: async ({ params, body, caller, context }, thermostats) => {
@@ -62,7 +60,7 @@ export const thermostatOperations: readonly Operation<Thermostats>[] = [
       const todaysTarget = context.use(roomsFeature).targets.chosenValue(room, "temperature");
 
       const changes: Change[] = [];
-      const setField = (field: Field, value: ThermostatValue | undefined) =>
+      const setField = (field: Field, value: ThermostatValue) =>
         changes.push(thermostatTable.change({ room, field }, value));
 
       // Visitors can't change the mode. However, when the `ask` feature offers a preset, its
@@ -86,20 +84,12 @@ export const thermostatOperations: readonly Operation<Thermostats>[] = [
       if (standby_offset !== undefined) setField("standby_offset", standby_offset);
       if (preset)
         changes.push(presetChange(room, preset === "schedule" ? undefined : preset, todaysTarget));
-      if (hours === null) setField("hours", undefined);
-      if (hours) setField("hours", patchHours(current.hours, hours, context));
 
-      await caller.change(changes);
+      await caller.change([...changes, ...hoursChanges(context, room, hours)]);
       return thermostatOf(room, thermostats);
     },
   }),
 ];
-
-/** A room stores all seven days, so a day that the patch clears is copied from the office. */
-function patchHours(current: WrittenHours, patch: Values, { use }: Call["context"]): WrittenHours {
-  const { holidays: _, ...officeHours } = use(settingsFeature).now.week;
-  return { ...officeHours, ...mappingOf(mergePatch(current, patch)) };
-}
 
 /** A thermostat's ETag covers its permanent settings, but not what it is currently doing. */
 function thermostatVersion({ params }: Call<{ room: string }>, thermostats: Thermostats): unknown {

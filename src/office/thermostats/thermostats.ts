@@ -12,7 +12,7 @@ import { refusal, refusedWrite } from "#base/problems/refusals";
 import { err, ok, type Result } from "#base/result";
 import type { WriteRefusal } from "#base/service";
 import { CLOCK_SET_S, DAY_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
-import { endOfDay, hoursOf, type Week, type WrittenHours, workingPeriod } from "#base/time/week";
+import { endOfDay, hoursOf, type Week, workingPeriod } from "#base/time/week";
 import type { Preset, ThermostatMode } from "#config/shared/thermostat-modes";
 import type { Author } from "#feature/author";
 import type { FeatureContext } from "#feature/feature";
@@ -22,6 +22,7 @@ import { calendarsFeature } from "../calendars/feature.ts";
 import type { ActuatorDevice } from "../devices/devices.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { roomsFeature } from "../rooms/feature.ts";
+import { ownHours } from "../rooms/own-hours.ts";
 import { targetTable } from "../rooms/tables.ts";
 import {
   allOwnDevices,
@@ -189,7 +190,7 @@ export class Thermostats {
   /** Returns the office's week, with the room's own working hours if it has any. */
   weekOf(room: string): Week {
     const week = officeWeek(this.context.replica);
-    const roomHours = this.ownHours(room);
+    const roomHours = ownHours(this.context.replica, room);
     return roomHours === undefined ? week : { ...week, hours: hoursOf(roomHours) };
   }
 
@@ -234,11 +235,6 @@ export class Thermostats {
   private standbyOffsetOf(room: string): number | undefined {
     const offset = thermostatTable.get(this.context.replica, { room, field: "standby_offset" });
     return typeof offset === "number" && offset > 0 ? offset : undefined;
-  }
-
-  private ownHours(room: string): WrittenHours | undefined {
-    const stored = thermostatTable.get(this.context.replica, { room, field: "hours" });
-    return typeof stored === "object" ? stored : undefined;
   }
 
   private policyWith(
@@ -291,7 +287,7 @@ export class Thermostats {
       state === "standby"
         ? this.endOfStandby(room, policy)
         : this.endOf(state, room, earlyStartMs(policy, temperature));
-    const hours = this.ownHours(room);
+    const hours = ownHours(this.context.replica, room);
     const { holidays, ...officeHours } = this.context.use(settingsFeature).now.week;
 
     const document = {

@@ -111,7 +111,9 @@ async function addSettings(pi: MemoryPi): Promise<void> {
   await pi.call("PUT /v1/targets/lab/temperature", { value: 21 });
   await pi.call("PATCH /v1/thermostats/lab", { mode: "heat" });
   await pi.call("POST /v1/rules", { kind: "co2", above: 1_400, say: "Take a break." });
-  await pi.call("POST /v1/rooms", { name: "Board room", floor: "2", bookable: true });
+  await pi.call("POST /v1/rooms", { name: "Board room", floor: "2", bookable: true, seats: 8 });
+  await pi.call("PATCH /v1/rooms/board-room", { hours: { saturday: "00:00-24:00" } });
+  await pi.call("POST /v1/bookings/board-room/take", { minutes: 60 });
   await pi.call("PUT /v1/plan/places/lab", { x: 0.2, y: 0.4 });
   await pi.call(`PUT /v1/people/Ana/hosts/${PHONE}`, {});
   await pi.addAdministrator();

@@ -40,6 +40,8 @@ const NEVER_EDITED = [
   "revoked-code",
   "revoked-token",
   "session",
+  // People who have both taken a room settle that at its door.
+  "taken-room",
   "token",
   "update-cancel",
   "update-skip",

@@ -13,6 +13,8 @@ export interface Pi {
 export interface Room {
   readonly name?: string;
   readonly floor?: string | undefined;
+  readonly seats?: number | undefined;
+  readonly isTaken?: boolean;
 }
 
 export interface Device extends Wiring {
@@ -92,8 +94,8 @@ export const FURNISHED: Setup = {
     hall: { floor: "1" },
     lab: { floor: "1" },
     attic: { floor: "3" },
-    store: { floor: "2" },
-    spare: { floor: "4" },
+    store: { floor: "2", seats: 2 },
+    spare: { floor: "4", seats: 6, isTaken: true },
   },
   devices: {
     desk: { ...script, name: "Desk", node: 2, room: "lab" },

@@ -1,4 +1,5 @@
-// The command that lists all rooms with their latest readings. Its subcommands are in `room.ts`.
+// The command that lists all rooms with their latest readings. Its subcommands are in `room.ts`
+// and `take-room.ts`.
 
 import type { Degrees } from "#base/language/degrees";
 import { KIND_NAMES, propertiesOf } from "#base/readings/kind";
@@ -9,12 +10,17 @@ import { addPlaceFilters, applyFilters, explainEmpty, type Filters } from "../..
 import { ago, formatReading, kindText, roomTitle } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
 import type { Cell } from "../../table.ts";
-import { addRoomCommands, stateText } from "./room.ts";
+import { addRoomCommands, parseSeats, stateText } from "./room.ts";
+import { addTakeCommands } from "./take-room.ts";
 
 export const commands = {
   rooms(command, run) {
-    addPlaceFilters(apiCommand(command, { example: "watercooler rooms" })).action(run(listRooms));
+    addPlaceFilters(apiCommand(command, { example: "watercooler rooms" }))
+      .option("--free", "include only the rooms that are free")
+      .option("--seats <number>", "include only rooms with at least this many seats", parseSeats)
+      .action(run(listRooms));
     addRoomCommands(command, run);
+    addTakeCommands(command, run);
   },
 } satisfies CommandFile;
 
@@ -22,8 +28,8 @@ export const commands = {
  * The kinds of reading that get a column in the list: leaks, and those that affect comfort.
  *
  * If the terminal is too narrow, the column with the highest `dropRank` is hidden first. NOTE goes
- * first, then these columns from right to left (rank 2 and up), and then BUILDING, FLOOR and PEOPLE
- * (rank 1). Columns without a rank always stay.
+ * first, then these columns from right to left (rank 2 and up), and then BUILDING, FLOOR, SEATS and
+ * PEOPLE (rank 1). Columns without a rank always stay.
  */
 const COLUMNS = KIND_NAMES.filter((kind) => propertiesOf(kind).comfort || kind === "leak").map(
   (kind, index) => ({
@@ -33,11 +39,27 @@ const COLUMNS = KIND_NAMES.filter((kind) => propertiesOf(kind).comfort || kind =
   }),
 );
 
+interface RoomFilters extends Filters {
+  readonly free?: true;
+  readonly seats?: number;
+}
+
 /** Prints all rooms with their newest readings. */
-async function listRooms(cli: Cli, filters: Filters): Promise<void> {
-  const path = await applyFilters(cli, "/v1/rooms", filters);
+async function listRooms(cli: Cli, filters: RoomFilters): Promise<void> {
+  const { free, seats } = filters;
+  const query = new URLSearchParams({
+    ...(free && { state: "free" }),
+    ...(seats !== undefined && { seats: String(seats) }),
+  });
+  const path = await applyFilters(
+    cli,
+    query.size > 0 ? `/v1/rooms?${query}` : "/v1/rooms",
+    filters,
+  );
   if (cli.json) return cli.printJson(await cli.api.raw(path));
   const documents = await cli.api.list(path, roomSchema);
+  if (documents.length === 0 && query.size > 0)
+    return cli.stdout("No room matches your filters.\n");
   if (documents.length === 0) {
     return cli.stdout(
       explainEmpty(
@@ -66,6 +88,7 @@ async function listRooms(cli: Cli, filters: Filters): Promise<void> {
       cell: (row: RoomDocument) => readingCell(row, column.kind, temperatureUnit),
     })),
     { title: "STATE", cell: stateText },
+    { title: "SEATS", cell: (row) => String(row.seats ?? ""), dropRank: 1 },
     { title: "PEOPLE", cell: (row) => String(row.occupancy.count ?? ""), dropRank: 1 },
     { title: "MEASUREMENTS", cell: measurementsCell, dropRank: 2 },
     { title: "UPDATED", cell: newestAge },

@@ -2,9 +2,7 @@
 
 import { Argument } from "commander";
 import { EXIT, ExitError } from "#base/exit";
-import { groupBy } from "#base/group-by";
 import { type Degrees, differenceIn, differenceToCelsius } from "#base/language/degrees";
-import { WEEKDAYS, type Weekday, type WrittenHours } from "#base/time/week";
 import { PRESETS, THERMOSTAT_MODES } from "#config/shared/thermostat-modes";
 import { parseTarget } from "#office/rooms/shared/target-value";
 import {
@@ -25,6 +23,8 @@ import {
 } from "../../format.ts";
 import { apiAction, apiCommand, type CommandFile } from "../../options.ts";
 import { resolveTypedRoom, roomNames } from "../../room-names.ts";
+import { describeHours, parseHours } from "../../typed-hours.ts";
+import { setRoom } from "./room.ts";
 
 type Setter = (text: string, degrees: Degrees) => ThermostatUpdate;
 
@@ -35,7 +35,7 @@ const SETTERS = {
   "comfort-cooling": (text, degrees) => ({ comfort_cooling: parseTemperature(text, degrees) }),
   standby: (text, degrees) => ({ standby_offset: parseOffset(text, degrees) }),
   preset: (text) => ({ preset: oneOf([...PRESETS, "schedule"], text) }),
-  hours: (text) => ({ hours: text === "office" ? null : parseDays(text) }),
+  hours: (text) => ({ hours: parseHours(text) }),
 } satisfies Record<string, Setter>;
 
 export const commands = {
@@ -68,11 +68,22 @@ async function set(
   setting: keyof typeof SETTERS,
   words: readonly string[],
 ): Promise<void> {
-  const { room } = await fetchThermostat(cli, await resolveTypedRoom(cli, typedRoom));
+  const key = await resolveTypedRoom(cli, typedRoom);
+  // A room can have its own hours without having a thermostat.
+  if (setting === "hours" && !(await hasThermostat(cli, key))) {
+    return setRoom(cli, typedRoom, { hours: words.join(" ") });
+  }
+
+  const { room } = await fetchThermostat(cli, key);
   const update = SETTERS[setting](words.join(" "), await cli.degrees());
 
   await cli.api.send("PATCH", `/v1/thermostats/${room}`, update);
   await showThermostat(cli, room);
+}
+
+async function hasThermostat(cli: Cli, room: string): Promise<boolean> {
+  const path = `/v1/thermostats?${new URLSearchParams({ room })}`;
+  return (await cli.api.list(path, thermostatSchema)).length > 0;
 }
 
 function oneOf<const Word extends string>(words: readonly Word[], text: string): Word {
@@ -99,23 +110,6 @@ function parseOffset(text: string, degrees: Degrees): number {
     throw new ExitError(EXIT.usage, "For standby, use off or a number of degrees, such as 2C.");
   }
   return differenceToCelsius(Number(amount), unit as Degrees);
-}
-
-/**
- * Converts a text such as "mon-tue 09:00-17:00" into an object with these hours for `monday` and
- * `tuesday`. The Pi validates the hours themselves.
- */
-function parseDays(text: string): Partial<WrittenHours> {
-  const [, first, last = first, hours] = /^([a-z]{3,})(?:-([a-z]{3,}))? (\S+)$/i.exec(text) ?? [];
-  // If the text didn't match, the name is missing, and "?" matches no day.
-  const dayIndex = (name = "?") => WEEKDAYS.findIndex((day) => day.startsWith(name.toLowerCase()));
-  if (dayIndex(first) < 0 || dayIndex(last) < dayIndex(first)) {
-    const examples = '"mon-fri 09:00-17:00" or "sat closed", or use "office" for the office hours';
-    throw new ExitError(EXIT.usage, `Write the hours like ${examples}.`);
-  }
-
-  const days = WEEKDAYS.slice(dayIndex(first), dayIndex(last) + 1);
-  return Object.fromEntries(days.map((day) => [day, hours]));
 }
 
 export const fetchThermostats = (cli: Cli) => cli.api.list("/v1/thermostats", thermostatSchema);
@@ -148,24 +142,10 @@ async function listThermostats(cli: Cli, filters: Filters): Promise<void> {
   cli.report(thermostats, thermostats.length > 0 ? table : explainEmpty(filters, none));
 }
 
-/** Returns a phrase such as "from Monday to Friday" or "on Saturday and Sunday". */
-function describeDays(days: readonly Weekday[]): string {
-  const names = days.map((day) => day.charAt(0).toUpperCase() + day.slice(1));
-  const areConsecutive = WEEKDAYS.join().includes(days.join());
-  if (areConsecutive && days.length > 2) return `from ${names[0]} to ${names.at(-1)}`;
-
-  return `on ${new Intl.ListFormat("en-GB").format(names)}`;
-}
-
 export async function showThermostat(cli: Cli, room: string): Promise<void> {
   const thermostat = await fetchThermostat(cli, room);
   const degrees = await cli.degrees();
   const title = (await roomNames(cli))(thermostat.room);
-
-  const days = [...groupBy(WEEKDAYS, (day) => thermostat.hours[day])].map(([hours, weekdays]) => {
-    const dayNames = describeDays(weekdays);
-    return `${terminalFormats("LC_TIME").hours(hours)} ${dayNames}`;
-  });
 
   const formatDegrees = (value: number) => quantity(value, "degC", degrees);
   const { comfort, comfort_cooling = comfort } = thermostat;
@@ -180,7 +160,7 @@ export async function showThermostat(cli: Cli, room: string): Promise<void> {
     `Mode: ${thermostat.mode}. Comfort temperature: ${formatDegrees(comfort)}${cooling}. ` +
     `Eco temperature: ${formatDegrees(thermostat.eco)}.${standby}\n` +
     `${thermostat.own_hours ? "This room's" : "The office's"} hours (${thermostat.time_zone}): ` +
-    `${days.join("; ")}.\n`;
+    `${describeHours(thermostat.hours)}.\n`;
 
   const next = nextChangeLine(thermostat.next, degrees);
   cli.report(thermostat, thermostatText(thermostat, degrees, title) + next + settings);

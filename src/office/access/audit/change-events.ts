@@ -49,7 +49,7 @@ export function describeChanges(
         author,
         // Only log the IP addresses of administrators. A visitor's address would still identify
         // them after they have unregistered their phone.
-        address: isAdministrator ? requester.address : undefined,
+        address: isAdministrator && !table.isAnonymous ? requester.address : undefined,
         value: serialiseValue(table, key, value),
         before: serialiseValue(table, key, before),
       }),

@@ -10,6 +10,7 @@ import { GENERATED_RULE_ID } from "#base/settings/mistake";
 import { mappingOf } from "#base/settings/values";
 import { nameOfRoomKey, roomKey } from "#base/text/room-name";
 import { spanText } from "#base/time/duration";
+import { HOUR_MS, MINUTE_MS } from "#base/time/time";
 import { WEEKDAYS } from "#base/time/week";
 import { zonedText } from "#base/time/zoned-text";
 import { COMFORT_FIELDS } from "#config/shared/comfort-range";
@@ -53,6 +54,7 @@ export const AUDIT_EVENTS: Readonly<Record<string, AuditEventText>> = {
   target,
   thermostat,
   room,
+  "taken-room": takenRoom,
   device,
   pi,
   setting,
@@ -264,7 +266,7 @@ function room({ id, deleted, before, newFields, oldFields }: ParsedChange, words
   if (existed && from !== to) phrases.push(words.say("room-renamed", { from, to }));
 
   // The first phrase uses the name that the room had at the time, and later phrases say "it".
-  for (const describe of [placeChanges, bookableChanges]) {
+  for (const describe of [placeChanges, bookableChanges, seatChanges]) {
     const room = phrases.length === 0 ? to : words.say("same-room");
     phrases.push(...describe(room, oldFields, newFields, words));
   }
@@ -321,6 +323,28 @@ function bookableChanges(
   const wasBookable = oldFields.bookable !== false;
   if (isBookable === wasBookable) return [];
   return [words.say(isBookable ? "bookable" : "not-bookable", { room })];
+}
+
+function seatChanges(room: string, oldFields: Fields, newFields: Fields, words: Wording): string[] {
+  if (newFields.seats === oldFields.seats) return [];
+  if (newFields.seats === undefined) return [words.say("seats-removed", { room })];
+  return [words.say("seats", { room, to: String(newFields.seats) })];
+}
+
+function takenRoom({ id, deleted, newFields, oldFields }: ParsedChange, words: Wording) {
+  // The row is only deleted along with its room.
+  if (deleted) return [];
+
+  const room = words.reader.room(id);
+  const fromMs = Number(newFields.fromMs);
+  const toMs = Number(newFields.toMs);
+  if (toMs === fromMs) return words.say("room-given-up", { room });
+
+  // An extension keeps the start, unless the span has reached its greatest length.
+  const hasSameStart = fromMs === oldFields.fromMs && fromMs !== oldFields.toMs;
+  const isExtension = hasSameStart || toMs - fromMs > HOUR_MS;
+  if (isExtension) return words.say("room-extended", { room });
+  return words.say("room-taken", { room, minutes: String(Math.ceil((toMs - fromMs) / MINUTE_MS)) });
 }
 
 function device({ id, deleted, before, newFields, oldFields }: ParsedChange, words: Wording) {

@@ -100,6 +100,7 @@ function nameAuthor(
   words: Wording,
 ): string {
   if (key === "action/failed-sign-in") return words.say("by-someone", { address });
+  if (key.startsWith("taken-room/")) return words.say("by-anyone");
 
   // Root has no personal name, so identify it by the Pi on which the command ran.
   const name = kind === "root" ? node_name : who;

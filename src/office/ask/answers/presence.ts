@@ -404,7 +404,7 @@ function followingBookingText(view: AskView, phrasing: Phrasing, room: string): 
   if (now === undefined || now === "unknown" || now === "not-booked") return undefined;
   if (mayMissBookingToday(view, room)) return phrasing.text("bookingsUnknown");
 
-  const next = bookings.find(({ from }) => Date.parse(from) > view.wallMs);
+  const next = bookings.find(({ from, taken }) => !taken && Date.parse(from) > view.wallMs);
   if (next === undefined || Date.parse(next.from) >= endOfDay(view.zone, view.wallMs)) {
     return phrasing.text("notBooked");
   }
@@ -445,9 +445,10 @@ export function bookingText(view: AskView, phrasing: Phrasing, room: string): st
   return phrasing.text(now === "nobody-came" ? "nobodyCame" : "bookedUntil", { when });
 }
 
-/** Whether a booking whose time is unknown may take place in the rest of today. */
+/** Whether a booking that is unread, or whose time is unknown, may take place later today. */
 function mayMissBookingToday(view: AskView, room: string): boolean {
-  const [first] = view.bookings?.get(room)?.unknown_periods ?? [];
+  const { unknown_periods: [first] = [], updated_at } = view.bookings?.get(room) ?? {};
+  if (updated_at === null) return true;
   return first !== undefined && Date.parse(first.from) < endOfDay(view.zone, view.wallMs);
 }
 

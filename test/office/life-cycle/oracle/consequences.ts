@@ -26,6 +26,8 @@ export function checkConsequences(accepted: Accepted): string[] {
         ([, { room, device = "" }]) => request !== `DELETE /v1/rooms/${room}` && device !== id,
       ),
     ),
+    // A room keeps its seats and its booking, and a room that is added again has neither.
+    rooms: mapValues(after.rooms, (_, room) => before.rooms[room] ?? {}),
     // A mode lasts for as long as its room has a thermostat, and a new thermostat is off.
     modes: mapValues(after.modes, (_, room) =>
       request === `PATCH /v1/thermostats/${room}` ? "heat" : (before.modes[room] ?? "off"),
@@ -53,8 +55,12 @@ function pickHeating(modes: Facts): Facts {
   return Object.fromEntries(Object.entries(modes).filter(([, mode]) => mode.includes("heat")));
 }
 
-function describeUsers({ rules, destinations, tokens, modes }: Setup): Facts {
+function describeUsers({ rooms, rules, destinations, tokens, modes }: Setup): Facts {
   return {
+    ...factsOf(
+      "room",
+      mapValues(rooms, ({ seats, isTaken = false }) => ({ seats, isTaken })),
+    ),
     ...factsOf(
       "rule",
       mapValues(rules, (rule) => Object.entries(rule).sort().join(" ")),

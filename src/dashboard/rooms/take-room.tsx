@@ -1,0 +1,82 @@
+// The buttons that take a room, extend that booking and end it, on the room's page and door sign.
+
+import "./take-room.css";
+import { useEffect, useState } from "preact/hooks";
+import type { BookingsDocument } from "#office/calendars/schemas";
+import { EXTEND_MINUTES, TAKE_MINUTES, whyNotTakeable } from "#office/calendars/shared/taking";
+import type { RoomDocument } from "#office/rooms/schemas";
+import { isFramed } from "../browser/framed.ts";
+import { errorText, sendIfAllowed } from "../connection/requests.ts";
+import { may, useUser } from "../connection/user.ts";
+import { useActionError } from "../forms/action-error.tsx";
+import { SecondaryButton } from "../parts/controls.tsx";
+import { useLocale, useTexts } from "../texts/locale.ts";
+import { hasCalendar } from "./presence.ts";
+
+/** No one closes a message on a door sign, where it would puzzle the next person. */
+const ERROR_MS = 20_000;
+
+interface Props {
+  readonly room: RoomDocument;
+  readonly calendar: BookingsDocument | undefined;
+  readonly place: "page" | "sign";
+}
+
+/** Renders nothing for a shared space, in a frame, or if the user may not take the room. */
+export function TakeRoom({ room, calendar, place }: Props) {
+  const { t: tCommon, format } = useLocale();
+  const t = useTexts("take-room");
+  const user = useUser();
+  const [isBusy, setBusy] = useState(false);
+  const [error, setError] = useActionError();
+  useEffect(() => {
+    if (error === "") return;
+
+    const timer = setTimeout(() => setError(""), ERROR_MS);
+    return () => clearTimeout(timer);
+  }, [error]);
+
+  const taken = calendar?.taken;
+  const canTake = whyNotTakeable(room.bookable, calendar?.now) === undefined;
+  if (isFramed() || !may(user, "use", room.room)) return null;
+  if (!canTake && !taken && error === "") return null;
+
+  const request = async (step: "take" | "extend" | "end", body?: object) => {
+    if (isBusy) return;
+
+    setError("");
+    setBusy(true);
+    const result = await sendIfAllowed("POST", `/v1/bookings/${room.room}/${step}`, body);
+    setBusy(false);
+    if (!result.ok) setError(errorText(result, tCommon));
+  };
+
+  const Heading = place === "page" ? "h3" : "h2";
+  const title =
+    taken && !canTake ? t("takenUntil", { time: format.officeClock(taken.to) }) : t("title");
+  return (
+    <section
+      class={place === "page" ? "panel take-room" : "take-room"}
+      aria-labelledby="take-room-title"
+      aria-busy={isBusy}
+    >
+      <Heading id="take-room-title">{title}</Heading>
+      <p class="take-buttons">
+        {canTake &&
+          TAKE_MINUTES.map((minutes) => (
+            <button key={minutes} type="button" onClick={() => request("take", { minutes })}>
+              {t("minutes", { minutes })}
+            </button>
+          ))}
+        {taken && !canTake && room.bookable && (
+          <button type="button" disabled={!taken.can_extend} onClick={() => request("extend")}>
+            {t("extend", { minutes: EXTEND_MINUTES })}
+          </button>
+        )}
+        {taken && <SecondaryButton onClick={() => request("end")}>{t("end")}</SecondaryButton>}
+      </p>
+      {error !== "" && <p role="alert">{error}</p>}
+      {error === "" && hasCalendar(calendar) && <p class="note">{t("notInCalendar")}</p>}
+    </section>
+  );
+}

@@ -1,0 +1,114 @@
+// The API operations that take a room, extend that booking and end it.
+
+import * as v from "valibot";
+import type { Change } from "#base/change";
+import { refusal } from "#base/problems/refusals";
+import { CLOCK_SET_S, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import { roomParameter } from "#feature/fields";
+import { type Call, type Operation, operation, Refused } from "#feature/operation";
+import { nodesFeature } from "../nodes/feature.ts";
+import { roomsFeature } from "../rooms/feature.ts";
+import { knownView } from "../rooms/room-of-request.ts";
+import { type Calendars, describePeriod } from "./calendars.ts";
+import { takeBody, takenSchema } from "./schemas.ts";
+import { EXTEND_MINUTES, TAKEN_HOURS_MAX, whyNotTakeable } from "./shared/taking.ts";
+import { takenTable } from "./tables.ts";
+import { extendSpan, untilNextBooking } from "./taken-span.ts";
+
+const params = v.object({ room: roomParameter });
+const ANSWERS = { 404: "The room doesn't exist.", 503: "This Pi's clock isn't set." };
+
+export const takeOperations: readonly Operation<Calendars>[] = [
+  operation({
+    at: "POST /v1/bookings/{room}/take",
+    summary: "Take a room from now on, at most until its calendar's next booking",
+    needs: "use",
+    params,
+    body: takeBody,
+    returns: takenSchema,
+    answers: {
+      ...ANSWERS,
+      200: "The period for which the room is taken. No name is recorded.",
+      409: "The room is already booked, or it is a shared space that can't be booked.",
+    },
+    run: async (call, calendars) => {
+      const { view, name, nowMs } = await admit(call);
+      const { room, bookable } = view;
+      const obstacle = whyNotTakeable(bookable, calendars.stateOf(view));
+      if (obstacle) throw new Refused(409, refusal(obstacle, { room: name }));
+
+      const wanted = { fromMs: nowMs, toMs: nowMs + call.body.minutes * MINUTE_MS };
+      const span = untilNextBooking(wanted, calendars.feedBookings(room));
+      // A calendar that is out of date may still have a booking that has just begun.
+      if (span.toMs === nowMs) throw new Refused(409, refusal("room-booked", { room: name }));
+
+      await call.caller.change([takenTable.change(room, span)]);
+      return { room, ...describePeriod(span) };
+    },
+  }),
+  operation({
+    at: "POST /v1/bookings/{room}/extend",
+    summary: `Keep a taken room for ${EXTEND_MINUTES} more minutes`,
+    needs: "use",
+    params,
+    returns: takenSchema,
+    answers: {
+      ...ANSWERS,
+      200: "The period for which the room is taken.",
+      409:
+        "The room isn't taken, its next booking follows, or it would be taken for more than " +
+        `${TAKEN_HOURS_MAX} hours from now.`,
+    },
+    run: async (call, calendars) => {
+      const { view, name, nowMs } = await admit(call);
+      const { room, bookable } = view;
+      if (bookable === false) throw new Refused(409, refusal("room-not-bookable", { room: name }));
+
+      const current = calendars.takenSpan(room, nowMs);
+      if (current === undefined) throw new Refused(409, refusal("room-not-taken", { room: name }));
+
+      const span = extendSpan(current, calendars.feedBookings(room), nowMs);
+      if (typeof span === "string") throw new Refused(409, refusal(span, { room: name }));
+
+      await call.caller.change([takenTable.change(room, span)]);
+      return { room, ...describePeriod(span) };
+    },
+  }),
+  operation({
+    at: "POST /v1/bookings/{room}/end",
+    summary: "Give up a taken room, without changing its calendar's bookings",
+    needs: "use",
+    params,
+    answers: { ...ANSWERS, 204: "The room is no longer taken, or it wasn't taken." },
+    run: async (call, calendars) => {
+      const { view, nowMs } = await admit(call);
+      if (calendars.takenSpan(view.room, nowMs) === undefined) return;
+
+      await call.caller.change([endChange(view.room, nowMs)]);
+    },
+  }),
+];
+
+function endChange(room: string, nowMs: Millis): Change {
+  return takenTable.change(room, { fromMs: nowMs, toMs: nowMs });
+}
+
+/**
+ * Returns the request's room and the office's time. Throws `Refused` if either is unknown, or if
+ * the caller may not use the room, which they should learn before anything about its bookings.
+ */
+async function admit({
+  params,
+  caller,
+  context,
+}: Pick<Call<{ room: string }>, "params" | "caller" | "context">) {
+  const rooms = context.use(roomsFeature);
+  const view = knownView(params.room, rooms);
+  await caller.check([endChange(view.room, 0)]);
+  if (context.clock.wallMs() < CLOCK_SET_S * SECOND_MS) {
+    throw new Refused(503, refusal("clock-unset"));
+  }
+
+  const nowMs = Math.floor(context.use(nodesFeature).time.nowMs());
+  return { view, name: rooms.nameOf(view.room), nowMs };
+}
