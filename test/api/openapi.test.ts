@@ -101,9 +101,9 @@ test("a write operation describes its errors for missing permissions and invalid
 });
 
 const SUMMARY_VERBS = `
-  Add Ask Call Cancel Change Check Choose Clear Copy Create Decline Delete Download Exclude Export Get
-  Identify Import List Name Open Place Reconnect Register Remove Rename Replace Report Restart
-  Resume Revoke Send Set Sign Simulate Split Start Suggest Test Unplug Unregister Update Upload
+  Add Ask Call Cancel Change Check Choose Clear Copy Create Decline Delete Download End Exclude Export
+  Extend Get Identify Import List Name Open Place Reconnect Register Remove Rename Replace Report Restart
+  Resume Revoke Send Set Sign Simulate Split Start Suggest Take Test Unplug Unregister Update Upload
 `
   .trim()
   .split(/\s+/);

@@ -102,6 +102,8 @@ async function send(pi: MemoryPi, operation: (typeof OPERATIONS)[number], given:
   const query = method === "GET" ? new URLSearchParams(rest as [string, string][]) : "";
 
   try {
+    // A room can only be taken while it isn't booked.
+    if (name.endsWith("/take")) await pi.office.wait(pi.call("POST /v1/bookings/lab/end"));
     const request = pi.call(`${method} ${filled}?${query}`, Object.fromEntries(rest));
     const answer = await pi.office.wait(request);
     const read = JSON.stringify(answer)?.replace(VOLATILE, "");
@@ -237,7 +239,8 @@ test("every command treats a name like its key", async (context) => {
       const thing = findThing(field);
       if (thing === undefined) continue;
 
-      const runWith = (text: string) => {
+      const runWith = async (text: string) => {
+        if (name === "rooms take") await run("rooms", "end", "lab");
         const words = fields.flatMap((other) => {
           const otherThing = findThing(other);
           if (other === field) return text;

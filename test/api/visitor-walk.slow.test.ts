@@ -131,10 +131,10 @@ test("nothing that a visitor changes in a room is in force two days later", asyn
 
   assert.deepEqual(effective, [
     "POST /mcp",
-    "POST /v1/bookings/{room}/take",
     "PATCH /v1/thermostats/{room}",
     "PUT /v1/targets/{room}/{kind}",
     "DELETE /v1/targets/{room}/{kind}",
+    "POST /v1/bookings/{room}/take",
   ]);
 });
 

@@ -84,13 +84,15 @@ export class Calendars {
   }
 
   /**
-   * Returns whether the history should count a room as booked now, or undefined if that is unknown.
-   * A failing feed's last bookings count as complete here, as they usually turn out to be.
+   * Returns whether the history should count a room as booked now. That is undefined if it is
+   * unknown, or if the room has no calendar and has never been taken. A failing feed's last
+   * bookings count as complete here, as they usually turn out to be.
    */
   isBooked(room: string): boolean | undefined {
     const nowMs = this.nowMs();
     if (this.takenSpan(room, nowMs)) return true;
-    if (!this.hasCalendar(room)) return false;
+    const wasTaken = takenTable.get(this.context.replica, room) !== undefined;
+    if (!this.hasCalendar(room)) return wasTaken ? false : undefined;
 
     const { bookings = [], unplaced, untilMs = 0 } = this.fetcher.rowOf(room)?.value ?? {};
     if (!isCovered(untilMs, nowMs)) return undefined;

@@ -48,7 +48,7 @@ export const takeOperations: readonly Operation<Calendars>[] = [
   }),
   operation({
     at: "POST /v1/bookings/{room}/extend",
-    summary: `Keep a taken room for ${EXTEND_MINUTES} more minutes`,
+    summary: `Extend the booking of a taken room by ${EXTEND_MINUTES} minutes`,
     needs: "use",
     params,
     returns: takenSchema,
@@ -76,7 +76,7 @@ export const takeOperations: readonly Operation<Calendars>[] = [
   }),
   operation({
     at: "POST /v1/bookings/{room}/end",
-    summary: "Give up a taken room, without changing its calendar's bookings",
+    summary: "End the booking of a taken room, without changing its calendar",
     needs: "use",
     params,
     answers: { ...ANSWERS, 204: "The room is no longer taken, or it wasn't taken." },

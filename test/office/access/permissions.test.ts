@@ -29,7 +29,7 @@ async function piWithPhones(office: MemoryOffice): Promise<MemoryPi> {
 test("non-administrators can only change the LWW maps that declare a permission", async (context) => {
   const open = FEATURES.flatMap(({ permissions = [] }) => permissions.map(({ table }) => table));
   const names = open.map(({ name }) => name).sort();
-  assert.deepEqual(names, ["phone", "switch", "target", "thermostat"]);
+  assert.deepEqual(names, ["phone", "switch", "taken-room", "target", "thermostat"]);
 
   const pi = await onePi(context);
   const senders: Sender[] = [{ from: "elsewhere" }, { from: "maybe-proxy" }];

@@ -21,7 +21,7 @@ export const PEOPLE_OPTION = new Option(
 ).choices(PEOPLE_VISIBILITIES);
 
 const VISITORS_QUESTION = `What can people on the office network do without signing in?
-  use   View the dashboard, adjust targets until midnight, and register their own phone (default)
+  use   View the dashboard, adjust targets, take rooms, and register their own phone (default)
   view  View the dashboard, but change nothing
   none  Nothing`;
 

@@ -15,6 +15,7 @@ import { freshMs } from "#base/readings/validity";
 import { HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
 import type { Entry } from "#mesh/protocol/replica/entry";
+import { calendarsFeature } from "../../calendars/feature.ts";
 import {
   DEVICE_SOURCES,
   type Device,
@@ -223,7 +224,11 @@ export class SeriesWatcher {
     reading: WatchedReading,
     channels: ReadonlySet<string>,
   ): SeriesChange["state"] {
-    const device = officeDevices(this.context.replica).get(deviceOfSensor(reading.sensor));
+    const { replica, use } = this.context;
+    if (reading.kind === "booked" && use(calendarsFeature).isBooked(reading.room) === undefined)
+      return "gone";
+
+    const device = officeDevices(replica).get(deviceOfSensor(reading.sensor));
     // A room's bookings have no device, and any Pi can fetch them.
     const isShared = device ? isInNetwork(device) || isPushed(device) : isHistoryKind(reading.kind);
     return isShared && !channels.has(reading.key) ? this.judge(reading) : "gone";
