@@ -72,6 +72,7 @@ const REQUIRED: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {
   "PUT /v1/network/{mac}": { name: "Laser printer" },
   "PUT /v1/plan/places/{room}": { x: 0.5, y: 0.5 },
   "PUT /v1/calendars/{room}": { address: "https://calendar.example/lab.ics" },
+  "POST /v1/bookings/{room}/take": { minutes: 15 },
   "POST /v1/tokens": { name: "Script", role: "push" },
   "POST /v1/plan/pictures": { type: "image/png", data: "AAAA" },
   "POST /v1/rooms": { name: "Sala de reuniões" },
@@ -101,6 +102,8 @@ async function send(pi: MemoryPi, operation: (typeof OPERATIONS)[number], given:
   const query = method === "GET" ? new URLSearchParams(rest as [string, string][]) : "";
 
   try {
+    // A room can only be taken while it isn't booked.
+    if (name.endsWith("/take")) await pi.office.wait(pi.call("POST /v1/bookings/lab/end"));
     const request = pi.call(`${method} ${filled}?${query}`, Object.fromEntries(rest));
     const answer = await pi.office.wait(request);
     const read = JSON.stringify(answer)?.replace(VOLATILE, "");
@@ -236,7 +239,8 @@ test("every command treats a name like its key", async (context) => {
       const thing = findThing(field);
       if (thing === undefined) continue;
 
-      const runWith = (text: string) => {
+      const runWith = async (text: string) => {
+        if (name === "rooms take") await run("rooms", "end", "lab");
         const words = fields.flatMap((other) => {
           const otherThing = findThing(other);
           if (other === field) return text;
