@@ -10,6 +10,9 @@ import { parseJson } from "#base/text/json";
 import { visibleText } from "#base/text/visible-text";
 import type { OfficeDay } from "./office-day.ts";
 
+/** The path of the webhook that has a delay. */
+export const SECOND_PERSON_PATH = "/second-person";
+
 /**
  * Runs the server on loopback until `ended` aborts, and returns its URL. `GET /ROOM` returns a
  * room's calendar, and the message in any `POST` is passed to `show`.
@@ -21,8 +24,10 @@ export async function serveOutside(
 ): Promise<string> {
   const server = createServer(async (request, response) => {
     // The webhook receives JSON with a `text`. A calendar request has no body.
-    const { text: message } = mappingOf(parseJson(await text(request).catch(() => "")));
-    if (message) show(String(message).split("\n").map(visibleText).join("\n  "));
+    const { text: message, url = "" } = mappingOf(parseJson(await text(request).catch(() => "")));
+    const recipient = request.url === SECOND_PERSON_PATH ? "(to the second person) " : "";
+    const lines = `${recipient}${message}\n${url}`.trim().split("\n");
+    if (message) show(lines.map(visibleText).join("\n  "));
 
     response.setHeader("Connection", "close");
     response.end(request.method === "GET" ? calendarOf(day, request.url?.slice(1)) : "");

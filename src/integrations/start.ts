@@ -48,9 +48,10 @@ export async function startIntegrations(
 
   const notifiers: Notifier[] = [];
   for (const [index, settings] of config.notifications.entries()) {
-    const { events, rooms, kinds } = settings;
+    const { events, rooms, kinds, delay: delayMs } = settings;
+    const settingsId = destinationIds[index] ?? "";
     const transport = await createTransport(settings, chats, context);
-    notifiers.push({ ...transport, settingsId: destinationIds[index] ?? "", events, rooms, kinds });
+    notifiers.push({ ...transport, settingsId, events, rooms, kinds, delayMs });
   }
 
   // The dispatcher sends notifications, and the answerer replies to questions in chats.
@@ -156,6 +157,6 @@ function createChatTransport(
     },
     name: `${textsIn("en", "settings")(`words.${chat.name}`)} (${channel})`,
     chat: chat.name,
-    send: (message) => chat.post({ channel, text: textOf(message) }),
+    send: (message) => chat.post({ channel, text: textOf(message), url: message.url }),
   };
 }

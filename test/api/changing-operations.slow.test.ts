@@ -209,6 +209,7 @@ test("every change is audited or routine, and no limited token reaches elsewhere
   updater.end("rolled_back", "stopped");
   await office.run(MINUTE_MS);
   const alert = await findFirstId("/v1/alerts");
+  await step("POST /v1/alerts/{id}/acknowledge", [alert]);
   await step("PUT /v1/silences/{alert}", [alert], { for: "4h" });
   await step("DELETE /v1/silences/{alert}", [alert]);
   await step("POST /v1/updates/rollout/resume");

@@ -160,6 +160,7 @@ const ROWS: Readonly<Record<string, keyof typeof RESULTS>> = {
   "GET /v1/resolved-alerts": "read",
   "GET /v1/resolved-alerts/{episode}": "read",
   "GET /v1/silences": "adminRead",
+  "POST /v1/alerts/{id}/acknowledge": "switch",
   "GET /v1/silences/{alert}": "adminRead",
   "PUT /v1/silences/{alert}": "adminWrite",
   "DELETE /v1/silences/{alert}": "adminWrite",

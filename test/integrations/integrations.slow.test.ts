@@ -73,7 +73,8 @@ async function checkAnnouncements(office: IntegrationsOffice): Promise<void> {
 
   const { id, node, node_name, at, ...payload } = JSON.parse(hooks.at(-1)?.body ?? "");
   const place = { room: "kitchen", kind: "temperature" };
-  const { causes, alerts, ...fields } = payload;
+  const { causes, alerts, url, ...fields } = payload;
+  assert.equal(url, alerts[0].url);
   assert.equal(alerts[0].resolved_at, null);
   assert.match(String(causes), /^room\/[\w-]+\/rule\//);
   assert.deepEqual(fields, {

@@ -121,6 +121,7 @@ export class LoneSender {
       events: ["critical", "warning"],
       rooms: [],
       kinds: [],
+      delayMs: 0,
       send: async (message) => this.receive(message),
     };
     const notifiers = destinations.map((destination) => ({ ...defaults, ...destination }));
@@ -156,7 +157,11 @@ export class LoneSender {
       },
       node: { view: () => ({ id: site.self, name: site.name }) },
       nodes: { isInSmallerPart: () => this.isInSmallerPart, time: { nowMs: () => clock.wallMs() } },
-      office: { knownRooms: () => [], zone: () => "UTC" },
+      office: {
+        knownRooms: () => [],
+        zone: () => "UTC",
+        dashboardUrl: () => "http://watercooler.local",
+      },
     };
     return {
       ...node,

@@ -9,6 +9,7 @@ import { ROOM_KINDS } from "#base/readings/kind";
 import { openKinds } from "#base/readings/kind-schema";
 import { typed } from "#base/settings/mistake";
 import {
+  duration,
   httpUrl,
   list,
   mapping,
@@ -23,7 +24,7 @@ const EVENTS = [...SEVERITIES, "report"] as const;
 /**
  * Builds the schema of one type of destination in the `notifications` setting. `to` names the type,
  * and `entries` are its specific keys. Every destination also gets filters for events, rooms and
- * measurements.
+ * measurements, and a delay.
  */
 export function destination<const To extends string, const E extends v.ObjectEntries>(
   to: To,
@@ -48,6 +49,12 @@ export function destination<const To extends string, const E extends v.ObjectEnt
       list(openKinds(ROOM_KINDS)),
       [],
       "Only send `info` alerts about these measurements. Defaults to all measurements.",
+    ),
+    delay: withDefault(
+      duration("0s", "1d"),
+      "0min",
+      "Only send an alert once it has lasted this long, and only if it isn't silenced by then. " +
+        "Use this to tell a second person. Tests and the weekly report aren't delayed.",
     ),
   });
 }

@@ -57,6 +57,7 @@ const AddPiPage = lazy(async () => (await import("../access/join-codes.tsx")).Ad
 const CompareView = lazy(async () => (await import("../history/compare-view.tsx")).CompareView);
 const ReportView = lazy(async () => (await import("../report/report-view.tsx")).ReportView);
 const ProblemsView = lazy(async () => (await import("../problems/problems-view.tsx")).ProblemsView);
+const AlertPage = lazy(async () => (await import("../problems/alert-page.tsx")).AlertPage);
 const SettingsView = lazy(async () => (await import("../settings/settings-view.tsx")).SettingsView);
 const MoveNotice = lazy(async () => (await import("../access/move-notice.tsx")).MoveNotice, null);
 const RecordingNote = lazy(async () => (await import("../demo/recording-note.tsx")).RecordingNote);
@@ -194,7 +195,7 @@ function View({ office, route }: { office: LiveOffice; route: PageRoute }) {
     case "report":
       return <ReportView office={office} period={route.period} floor={route.floor} />;
     case "problems":
-      return <ProblemsView office={office} />;
+      return route.alert === "" ? <ProblemsView office={office} /> : <AlertPage id={route.alert} />;
     case "settings":
       return <SettingsView office={office} page={route.page} part={route.part} />;
     default:

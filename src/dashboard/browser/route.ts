@@ -4,13 +4,16 @@
 import { useEffect } from "preact/hooks";
 import type { Catalogues } from "#base/language/catalogues";
 import type { SettingsPage } from "#base/problems/problem-types";
+import { ALERTS_HREF } from "#office/alerts/shared/alert-link";
 import { SETTINGS_PAGES } from "#office/settings/shared/settings-pages";
 import { usePath, withQuery } from "./address.ts";
 
 /** A view and its parameters. */
 export type PageRoute =
   | { readonly view: "office" | "compare" | "pis" | "add-pi" | "devices" }
-  | { readonly view: "problems" | "network" }
+  | { readonly view: "network" }
+  /** `alert` is the ID of the one alert to show, or "" for the list of all. */
+  | { readonly view: "problems"; readonly alert: string }
   /** `part` is the section to scroll to, or "" for none. */
   | { readonly view: "people"; readonly part: string }
   | { readonly view: "settings"; readonly page: SettingsPage; readonly part: string }
@@ -29,19 +32,12 @@ export type PageRoute =
   | { readonly view: "report"; readonly period: string; readonly floor: string }
   | { readonly view: "room"; readonly room: string };
 
-const VIEWS_WITHOUT_PARAMETERS = [
-  "compare",
-  "pis",
-  "add-pi",
-  "devices",
-  "problems",
-  "network",
-] as const;
+const VIEWS_WITHOUT_PARAMETERS = ["compare", "pis", "add-pi", "devices", "network"] as const;
 
 export const HOST_FILTERS = ["all", "here", "new", "unknown"] as const;
 export type HostFilter = (typeof HOST_FILTERS)[number];
 
-export const PROBLEMS_HREF = "#/problems";
+export const PROBLEMS_HREF = ALERTS_HREF;
 export const ADD_PI_HREF = "#/add-pi";
 
 export type Tab = keyof Catalogues["common"]["tabs"];
@@ -68,6 +64,9 @@ function parseRoute(hash: string): PageRoute {
 
   if (first === "report") return { view: first, period: second, floor: decode(third) };
   if (first === "room" && second !== "") return { view: "room", room: decode(second) };
+  // An alert's ID has slashes of its own.
+  if (first === "problems")
+    return { view: first, alert: decode(hash.split("/").slice(2).join("/")) };
   if (first === "people") return { view: first, part: second };
   if (first === "access") return { view: "settings", page: first, part: second };
   if (first === "settings") {

@@ -9,9 +9,14 @@ import { toggleCounting } from "../forms/edit-device.ts";
 import { Form } from "../forms/forms.tsx";
 import { SmallButton } from "../parts/controls.tsx";
 import { Dialog } from "../parts/dialog.tsx";
-import { Icon } from "../parts/icon.tsx";
 import { roomName } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
+import {
+  AcknowledgeButton,
+  awaitsResponse,
+  mayAcknowledge,
+  SilenceMark,
+} from "./acknowledgement.tsx";
 import { ChartLink } from "./alert-parts.tsx";
 import { findSensor, type SensorChannel } from "./chart-link.ts";
 import { DismissRelease } from "./dismiss-release.tsx";
@@ -21,9 +26,10 @@ import { SilenceButton } from "./silences.tsx";
 /** For a group of alerts, this shows the earliest start and the silence that ends first. */
 export function AlertStatus({ alerts }: { readonly alerts: ProblemList }) {
   const { t, format } = useLocale();
-  const isAdministrator = may(useUser(), "administer");
+  const user = useUser();
+  const isAdministrator = may(user, "administer");
   const [start] = alerts.map((alert) => alert.started_at).sort();
-  const [silencedUntil] = alerts.flatMap((alert) => alert.silenced_until ?? []).sort();
+  const isSilenced = alerts.some((alert) => alert.silenced_until !== null);
   const singleAlert = alerts.length === 1 ? alerts[0] : undefined;
   // `figures` holds the alert's details. `findSensor` only has a result if the alert comes from a
   // rule that checks one sensor, rather than the whole room.
@@ -32,13 +38,12 @@ export function AlertStatus({ alerts }: { readonly alerts: ProblemList }) {
   return (
     <div class="control-row alert-status">
       {start && <time dateTime={start}>{t("alerts.since", { time: format.dateTime(start) })}</time>}
-      {silencedUntil && (
-        <b>
-          <Icon name="silenced" /> {t("silences.mark", { time: format.dateTime(silencedUntil) })}
-        </b>
-      )}
+      <SilenceMark alerts={alerts} />
       {singleAlert && <ChartLink alert={singleAlert} />}
-      {isAdministrator && !silencedUntil && <SilenceButton alerts={alerts} />}
+      {singleAlert && awaitsResponse(singleAlert) && mayAcknowledge(user, singleAlert) && (
+        <AcknowledgeButton alert={singleAlert} size="small" />
+      )}
+      {isAdministrator && !isSilenced && <SilenceButton alerts={alerts} />}
       {isAdministrator && singleAlert && <DismissRelease alert={singleAlert} />}
       {isAdministrator && thermometer && <StopCounting {...thermometer} />}
     </div>

@@ -19,6 +19,8 @@ export interface ChatQuestion {
 export interface Post {
   readonly channel: string;
   readonly text: string;
+  /** A link for the last line. It is apart from the text, in which all markup is escaped. */
+  readonly url?: string | undefined;
   readonly thread?: string | undefined;
 }
 

@@ -24,13 +24,13 @@ export class Composer {
   /** Builds the email for a notification. Every attempt to send it gets the same Message-ID. */
   mail(message: Notification): SendMailOptions {
     const { from, recipients } = this.settings;
-    const { text } = message;
+    const { text, url } = message;
     const to = message.recipient === undefined ? recipients : [message.recipient];
     return {
       from: { name: "Watercooler", address: from },
       to: to.map((address) => ({ name: "", address })),
       subject: `[Watercooler] ${buildSubject(message.type, text)}`,
-      text: `${text}\n`,
+      text: url === undefined ? `${text}\n` : `${text}\n\n${url}\n`,
       messageId: this.messageId(message.id),
       ...this.buildThreadHeaders(message),
       ...(isUrgent(message) && { priority: "high" }),

@@ -9,12 +9,14 @@ import { isOfType } from "#base/problems/fault";
 import type { Severity } from "#base/problems/order";
 import { listRooms, type Problem, partsOfProblemId } from "#base/problems/problem";
 import { hashOf } from "#base/text/room-name";
-import { HOUR_MS, type Millis, SECOND_MS } from "#base/time/time";
+import { type Millis, SECOND_MS } from "#base/time/time";
+import { REPEAT_MS } from "#office/alerts/acknowledgements";
 import { type Episode, type EpisodeRow, identify } from "#office/alerts/history/episodes";
 import type { Alerts } from "#office/alerts/office-alerts";
 import type { AlertDocument } from "#office/alerts/schemas";
 import { RECEIPTS_MAX } from "../tables.ts";
 import type { Conditions } from "./conditions.ts";
+import { computeDelayLeft } from "./delay.ts";
 import { groupIncidents, QUIET_MS_MIN } from "./incidents.ts";
 import { canAdd, type Decision, type Message, type Sent } from "./log.ts";
 import type { Notifier } from "./notifier.ts";
@@ -27,14 +29,15 @@ import type { FiringAlert } from "./pages.ts";
 const GATHER_MS = 75 * SECOND_MS;
 /** An alert gets its episode within this time. If no Pi has room for one, it is sent anyway. */
 const UNRECORDED_MS = 30 * SECOND_MS;
-/** A critical alert is repeated this often, until it is resolved or silenced. */
-const REPEAT_MS = 4 * HOUR_MS;
 
 /** Everything that a decision depends on. */
 export interface Situation {
   readonly severity: Severity;
-  readonly destination: Pick<Notifier, "name" | "chat" | "rooms" | "kinds">;
-  /** The room filter of each destination that takes this severity, including this one. */
+  readonly destination: Pick<Notifier, "name" | "chat" | "rooms" | "kinds" | "delayMs">;
+  /**
+   * The room filter of each destination that takes this severity, including this one. Those with a
+   * longer delay are left out, so that a second person can't become the only one who is told.
+   */
   readonly roomFilters: readonly Notifier["rooms"][];
   /** The alerts that are firing now. */
   readonly alerts: readonly AlertDocument[];
@@ -85,14 +88,17 @@ export function listPast(situation: Situation): readonly number[] {
 
 /** Whether some of these destinations want an episode, and all of those are still waiting for it. */
 export function hasUndelivered(situations: readonly Situation[]): boolean {
-  const waiting = situations.flatMap((situation) =>
-    [...buildOutbox(situation)]
+  const outboxes = situations.map((situation) => ({ situation, outbox: buildOutbox(situation) }));
+  const waiting = outboxes.flatMap(({ situation, outbox }) =>
+    [...outbox]
       .filter(([id, episodes]) => !isKnown(situation, id, episodes))
       .flatMap(([, episodes]) => selectUnsent(episodes, situation.sent))
-      .filter(({ alert }) => isWanted(situation, alert)),
+      .filter((episode) => wantsEpisode(situation, outbox, episode)),
   );
   return [...groupBy(waiting, (episode) => episode)].some(
-    ([{ alert }, { length }]) => length === situations.filter((one) => isWanted(one, alert)).length,
+    ([episode, { length }]) =>
+      length ===
+      outboxes.filter(({ situation, outbox }) => wantsEpisode(situation, outbox, episode)).length,
   );
 }
 
@@ -106,6 +112,15 @@ function buildOutbox({ episodes, severity }: Situation): Outbox {
     return receipts <= RECEIPTS_MAX;
   });
   return groupBy(fitting.reverse(), ({ alert }) => alert.id);
+}
+
+/** A destination doesn't want an episode that has ended before its delay had passed. */
+function wantsEpisode(situation: Situation, outbox: Outbox, episode: Episode): boolean {
+  const { destination, wallMs } = situation;
+  if (!isWanted(situation, episode.alert)) return false;
+
+  const episodes = outbox.get(episode.alert.id) ?? [];
+  return isOpen(episode) || computeDelayLeft(episode, episodes, destination.delayMs, wallMs) <= 0;
 }
 
 function isWanted(situation: Situation, problem: Problem): boolean {
@@ -141,7 +156,8 @@ function listSendable(situation: Situation): readonly AlertDocument[] {
 }
 
 /** Whether an alert's latest incident was sent, and hasn't had its all-clear. */
-function isKnown({ sent, wallMs }: Situation, id: string, episodes: readonly Episode[]): boolean {
+function isKnown(situation: Situation, id: string, episodes: readonly Episode[]): boolean {
+  const { sent } = situation;
   const logged = sent.firing.get(id);
   if (logged === undefined) return false;
 
@@ -150,13 +166,19 @@ function isKnown({ sent, wallMs }: Situation, id: string, episodes: readonly Epi
 
   // The episode that was sent is missing if a flapping alert has pushed it out of the history.
   const lastSent = episodes.findLast((episode) => wasSent(episode, sent));
-  return !lastSent || groupIncidents(episodes, wallMs).at(-1)?.episodes.includes(lastSent) === true;
+  return !lastSent || findLastIncident(situation, episodes)?.episodes.includes(lastSent) === true;
+}
+
+function findLastIncident({ destination, wallMs }: Situation, episodes: readonly Episode[]) {
+  return groupIncidents(episodes, wallMs, destination.delayMs).at(-1);
 }
 
 /** An info alert is a suggestion for one room. It is never sent late, and has no all-clear. */
 function findSuggestion(situation: Situation): Decision | undefined {
   const { sent, office } = situation;
-  const alert = listSendable(situation).find(({ id }) => canAdd(sent, id));
+  const alert = listSendable(situation).find(
+    (one) => canAdd(sent, one.id) && computeDelayWait(situation, one, []) <= 0,
+  );
   if (alert !== undefined) {
     const items = [{ alert, periods: [] }];
     const message = buildMessage("info", items, sent, (text) => text.firing(items, "info"));
@@ -169,12 +191,12 @@ function findSuggestion(situation: Situation): Decision | undefined {
 }
 
 /**
- * An episode that ends during a silence, or in another room, gets its receipt without a message.
- * Ending the silence, or adding that room to the destination, then doesn't bring up the past.
+ * An episode that ends during a silence, in another room or within the delay gets its receipt
+ * without a message. Ending the silence or editing the destination then doesn't bring up the past.
  */
 function skipUnwanted(situation: Situation, outbox: Outbox): Decision | undefined {
   const unwanted = selectUnsent([...outbox.values()].flat(), situation.sent).filter(
-    (episode) => !isOpen(episode) && !isWanted(situation, episode.alert),
+    (episode) => !isOpen(episode) && !wantsEpisode(situation, outbox, episode),
   );
   return unwanted.length > 0 ? { receipts: listReceipts(unwanted) } : undefined;
 }
@@ -191,7 +213,9 @@ function findFiring(situation: Situation, outbox: Outbox): Decision | undefined 
     if ((!open || wasSent(open, sent)) && !canAdd(sent, alert.id)) return [];
 
     const periods = selectUnsent(episodes, sent).filter((episode) => episode !== open);
-    return { alert, periods, open, waitMs: computeWait(situation, alert, episodes) ?? Infinity };
+    const usualWaitMs = computeWait(situation, alert, episodes) ?? Infinity;
+    const waitMs = Math.max(usualWaitMs, computeDelayWait(situation, alert, episodes));
+    return { alert, periods, open, waitMs };
   });
 
   const due = gatherDue(candidates);
@@ -220,6 +244,23 @@ function computeWait(situation: Situation, alert: Problem, episodes: readonly Ep
   const rowAgeMs = nowMs - Math.min(...open.rows.map(({ heardMs }) => heardMs));
   const lastedMs = Math.min(Math.abs(wallMs - open.startMs), rowAgeMs + UNRECORDED_MS);
   return groupIncidents(episodes, open.startMs + lastedMs).at(-1)?.remainingMs;
+}
+
+/** Returns how much longer a firing alert must last until the destination's delay has passed. */
+function computeDelayWait(
+  situation: Situation,
+  alert: AlertDocument,
+  episodes: readonly Episode[],
+): Millis {
+  const {
+    destination: { delayMs },
+    wallMs,
+  } = situation;
+  if (delayMs === 0) return -Infinity;
+
+  const open = episodes.find(isOpen);
+  if (open === undefined) return delayMs - Math.abs(wallMs - Date.parse(alert.started_at));
+  return computeDelayLeft(open, episodes, delayMs, wallMs);
 }
 
 /** Finds the alerts of rules that ended before they could be sent, which share one summary. */
@@ -264,7 +305,7 @@ function findAllClear(situation: Situation, outbox: Outbox): Decision | undefine
 
     // This Pi must see the alert stay away, because after a failover it may not have found it yet.
     const goneMs = nowMs - absent.update(id, nowMs);
-    const incident = groupIncidents(episodes, wallMs).at(-1);
+    const incident = findLastIncident(situation, episodes);
     const quietMs = incident && !isRemoved ? incident.quietMs : 0;
     const endedMs = Math.abs(wallMs - (incident?.endMs ?? 0));
     const waitMs = Math.max(QUIET_MS_MIN - goneMs, quietMs - endedMs);

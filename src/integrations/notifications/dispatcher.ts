@@ -11,6 +11,7 @@ import type { Severity } from "#base/problems/order";
 import { LASTING_MS } from "#base/problems/problem-types";
 import type { Service } from "#base/service";
 import { atMost } from "#base/time/deadline";
+import { spanText } from "#base/time/duration";
 import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { AlertDocument } from "#office/alerts/schemas";
 import type { IntegrationContext } from "../context.ts";
@@ -19,6 +20,7 @@ import type { IntegrationDocument } from "../schemas.ts";
 import { AlertText } from "./alert-text.ts";
 import { Conditions } from "./conditions.ts";
 import { decide, hasUndelivered, listPast, type Situation } from "./decide.ts";
+import { addLinks } from "./links.ts";
 import {
   buildNextEntry,
   chooseSender,
@@ -64,8 +66,8 @@ const NEW_LOG_MS = 30 * SECOND_MS;
 /** A destination that hangs delays new settings, and so all other messages, by at most this long. */
 const DRAIN_MS_MAX = 2 * SECOND_MS;
 /**
- * If no destination takes critical alerts, even a brief one counts as undelivered for this long. A
- * monitoring service usually waits five minutes before it reports that the heartbeat has paused.
+ * If no destination takes critical alerts at once, even a brief one counts as undelivered for this
+ * long. A monitoring service usually waits five minutes before it reports a paused heartbeat.
  */
 const UNNOTICED_MS = 10 * MINUTE_MS;
 const TEST_TEXT = "This is a test message from Watercooler. Your notifications will arrive here.";
@@ -179,7 +181,8 @@ export class Dispatcher implements Service {
     const situations = this.jobs
       .filter(({ type }) => type === "critical")
       .map((job) => this.describe(job, "critical"));
-    return situations.length > 0 ? hasUndelivered(situations) : this.hasRecentAlarm();
+    const isSentAtOnce = situations.some(({ destination }) => destination.delayMs === 0);
+    return hasUndelivered(situations) || (!isSentAtOnce && this.hasRecentAlarm());
   }
 
   /** Waits briefly for the messages that are on their way, which would otherwise be sent again. */
@@ -223,10 +226,12 @@ export class Dispatcher implements Service {
    */
   test(index: number): Promise<Delivery> | undefined {
     const notifier = this.notifiers[index];
+    if (notifier === undefined) return undefined;
+
     const atWallMs = Math.round(this.context.clock.wallMs());
-    const write = () => ({ type: "test", text: TEST_TEXT }) as const;
+    const write = () => ({ type: "test", text: writeTestText(notifier) }) as const;
     const id = this.context.records.idOf("test", String(atWallMs));
-    return notifier && this.deliver({ notifier, recipient: undefined }, write, { id, atWallMs });
+    return this.deliver({ notifier, recipient: undefined }, write, { id, atWallMs });
   }
 
   /** Whether a critical alert is firing or has begun within `UNNOTICED_MS`, and isn't silenced. */
@@ -325,11 +330,12 @@ export class Dispatcher implements Service {
     const { alerts: office, nodes } = this.context.services;
     if (severity === "warning") this.problems ??= office.listToAnnounce();
 
+    const { notifier } = job.destination;
     return {
       severity,
-      destination: job.destination.notifier,
+      destination: notifier,
       roomFilters: this.notifiers
-        .filter(({ events }) => events.includes(severity))
+        .filter(({ events, delayMs }) => events.includes(severity) && delayMs <= notifier.delayMs)
         .map(({ rooms }) => rooms),
       alerts: severity === "warning" ? (this.problems ?? []) : office.listOfRules(severity),
       episodes: office.listEpisodes(),
@@ -386,7 +392,8 @@ export class Dispatcher implements Service {
   ): Promise<Delivery> {
     const { id: node, name: nodeName } = this.context.services.node.view();
     try {
-      const content = await write(new AlertText(this.context));
+      const written = await write(new AlertText(this.context));
+      const content = addLinks(written, this.context.services.office.dashboardUrl());
       return await notifier.send({ ...content, id, node, nodeName, atWallMs, recipient });
     } catch (error) {
       return { outcome: "later", reason: reasonOf(error) };
@@ -422,6 +429,12 @@ export class Dispatcher implements Service {
     const owner = { group, address: destination.notifier.id() };
     records.writeLog(key, buildNextEntry(records.readLog(key), owner, decision, random.next()));
   }
+}
+
+/** A test arrives at once, so it has to say that alerts won't. */
+function writeTestText({ delayMs }: Notifier): string {
+  if (delayMs === 0) return TEST_TEXT;
+  return `${TEST_TEXT} An alert is only sent here once it has lasted ${spanText(delayMs)}.`;
 }
 
 /** A refused login or an unknown mailbox isn't retried soon, so that no account gets locked. */

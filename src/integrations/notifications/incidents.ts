@@ -34,14 +34,20 @@ export interface Incident {
 /**
  * Groups an alert's episodes, which must be in order. Returns no incidents for a type that is never
  * sent. Durations are absolute values, so that a clock that was set back holds nothing up.
+ * A destination's `delayMs` replaces the waiting time of the alert's type, if it is longer.
  */
-export function groupIncidents(episodes: readonly Episode[], wallMs: Millis): readonly Incident[] {
+export function groupIncidents(
+  episodes: readonly Episode[],
+  wallMs: Millis,
+  delayMs: Millis = 0,
+): readonly Incident[] {
   const incidents: Incident[] = [];
   for (const episode of episodes) {
     const { alert, startMs, endMs = wallMs } = episode;
-    const { announceAfterMs } = rulesOf(alert.type);
-    if (announceAfterMs === "never") continue;
+    const usualMs = rulesOf(alert.type).announceAfterMs;
+    if (usualMs === "never") continue;
 
+    const announceAfterMs = Math.max(usualMs, delayMs);
     let incident = incidents.at(-1);
     const lastedMs = Math.abs(endMs - startMs);
     const gapMs = Math.abs(startMs - (incident?.endMs ?? -Infinity));

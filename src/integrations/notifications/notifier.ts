@@ -5,6 +5,7 @@ import { cutToBytes } from "#base/bytes/bytes";
 import type { Severity } from "#base/problems/order";
 import type { Kind } from "#base/readings/kind";
 import { visibleText } from "#base/text/visible-text";
+import type { Millis } from "#base/time/time";
 import type { Delivery } from "../delivery.ts";
 
 /** An alert as programs receive it. Only the alert of a rule has a reading. */
@@ -16,6 +17,8 @@ export interface AlertFields {
   readonly unit?: string | undefined;
   readonly started_at: string | null;
   readonly resolved_at: string | null;
+  /** The alert's page on the dashboard. */
+  readonly url?: string;
 }
 
 /** The content of a message. Reports and tests have no `severity` and no `alerts`. */
@@ -24,6 +27,8 @@ export interface Content {
   readonly severity?: Severity | undefined;
   readonly text: string;
   readonly alerts?: readonly AlertFields[];
+  /** The page on the dashboard that the message is about. */
+  readonly url?: string;
 }
 
 /** A message that is ready to send. Only one node of the office sends it. */
@@ -63,6 +68,8 @@ export interface Notifier extends Transport {
   readonly events: readonly (Severity | "report")[];
   readonly rooms: readonly string[];
   readonly kinds: readonly Kind[];
+  /** How long an alert must last before it is sent here. */
+  readonly delayMs: Millis;
 }
 
 /** ntfy turns more than 4,096 bytes into an attachment. */
@@ -92,7 +99,7 @@ export function sanitiseLine(line: string): string {
 
 /** Returns a notification as JSON, for destinations that are programs. */
 export function documentOf(message: Notification): string {
-  const { type, severity, id, text, alerts, node, atWallMs } = message;
+  const { type, severity, id, text, url, alerts, node, atWallMs } = message;
   const { room, kind, value, unit } = alerts?.[0] ?? {};
   const at = new Date(atWallMs).toISOString();
   return JSON.stringify({
@@ -102,6 +109,7 @@ export function documentOf(message: Notification): string {
     room,
     kind,
     text,
+    url,
     value,
     unit,
     causes: alerts?.map((alert) => alert.id),

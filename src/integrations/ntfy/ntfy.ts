@@ -1,5 +1,5 @@
-// Sends notifications to an ntfy topic. The text is the request's body, and the title, priority and
-// token are headers.
+// Sends notifications to an ntfy topic. The text is the request's body, and the title, priority,
+// link and token are headers.
 
 import type { NtfySettings } from "#config/integrations/ntfy";
 import type { IntegrationContext } from "../context.ts";
@@ -19,6 +19,7 @@ export function create(settings: NtfySettings, { records }: IntegrationContext):
         headers: {
           "Content-Type": "text/plain; charset=utf-8",
           Title: "Watercooler",
+          ...(message.url !== undefined && { Click: message.url }),
           ...(isUrgent(message) && { Priority: "urgent" }),
           ...(token === undefined ? {} : { Authorization: `Bearer ${token}` }),
         },

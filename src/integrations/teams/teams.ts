@@ -3,12 +3,13 @@
 // The webhook responds with 202 before the workflow runs, so we can't tell if the workflow fails.
 // Teams limits a message to 28 KB, which is far more than we send.
 
+import { textsIn } from "#base/language/translate";
 import type { TeamsSettings } from "#config/integrations/teams";
 import type { IntegrationContext } from "../context.ts";
 import { deliver } from "../delivery.ts";
 import { type Transport, textOf } from "../notifications/notifier.ts";
 
-export function create({ url }: TeamsSettings, { records }: IntegrationContext): Transport {
+export function create({ url }: TeamsSettings, { config, records }: IntegrationContext): Transport {
   return {
     // The ID is a hash, so it is the same on all Pis, and doesn't reveal the webhook's URL.
     id: () => records.idOf("teams", url),
@@ -20,8 +21,11 @@ export function create({ url }: TeamsSettings, { records }: IntegrationContext):
         .filter((text) => text !== "")
         .map((text) => ({ type: "RichTextBlock", inlines: [{ type: "TextRun", text }] }));
 
+      const title = textsIn(config.office.language ?? "en", "alert-messages")("open");
+      const actions = message.url ? [{ type: "Action.OpenUrl", title, url: message.url }] : [];
+
       const $schema = "http://adaptivecards.io/schemas/adaptive-card.json";
-      const content = { $schema, type: "AdaptiveCard", version: "1.2", body };
+      const content = { $schema, type: "AdaptiveCard", version: "1.2", body, actions };
       const contentType = "application/vnd.microsoft.card.adaptive";
       const attachments = [{ contentType, contentUrl: null, content }];
 

@@ -13,6 +13,7 @@ import type { Feature } from "#feature/feature";
 import { liveList } from "#feature/live-list";
 import { records } from "#feature/reference";
 import { readingsIn } from "../devices/stored-readings.ts";
+import { acknowledgementPermission } from "./acknowledgements.ts";
 import { Alerts } from "./office-alerts.ts";
 import { alertOperations } from "./operations.ts";
 import * as schemas from "./schemas.ts";
@@ -25,6 +26,7 @@ export const alertsFeature: Feature<Alerts> = {
   references: records(["device", "room", "measurement", "pi"], ...ALERT_TABLES),
   schemas,
   operations: alertOperations,
+  permissions: [acknowledgementPermission],
   live: [
     liveList({
       name: "alerts",

@@ -138,11 +138,15 @@ export class Alerts implements Service {
 
   private describe(alerts: readonly Problem[]): readonly AlertDocument[] {
     const silences = findSilences(this.context);
-    return alerts.map((alert) => ({
-      ...alert,
-      started_at: instant(this.recorder.findStartMs(alert)),
-      silenced_until: silences.get(alert.id)?.until ?? null,
-    }));
+    return alerts.map((alert) => {
+      const { until = null, by, acknowledged } = silences.get(alert.id) ?? {};
+      return {
+        ...alert,
+        started_at: instant(this.recorder.findStartMs(alert)),
+        silenced_until: until,
+        ...(acknowledged && by && { acknowledged: { who: by } }),
+      };
+    });
   }
 
   /** Collects the alerts of the rules, of all features and of these rooms, most severe first. */

@@ -1,11 +1,12 @@
-// The API operations that list current and resolved alerts, and that manage silences.
+// The API operations that list current and resolved alerts, and that silence them.
 // `listOperations` declares two routes: one for the list, and one for a single `item`.
 
 import * as v from "valibot";
 import { cutToBytes } from "#base/bytes/bytes";
-import { listRooms } from "#base/problems/problem";
+import { listRooms, type Problem } from "#base/problems/problem";
+import { refusal } from "#base/problems/refusals";
 import { parseDuration } from "#base/time/duration";
-import { audienceOf } from "#feature/caller";
+import { audienceOf, type Caller } from "#feature/caller";
 import type { FeatureContext } from "#feature/feature";
 import { described, instant, list, textParameter } from "#feature/fields";
 import { listOperations } from "#feature/list-operations";
@@ -13,9 +14,11 @@ import { type Operation, operation, Refused } from "#feature/operation";
 import { filterByRooms, placeFilter } from "#feature/place-filter";
 import { nodesFeature } from "../nodes/feature.ts";
 import { filterByPeriod } from "../settings/period.ts";
+import { findNextReminderMs, reachesAlert } from "./acknowledgements.ts";
 import { resolvedEpisodes } from "./history/episodes.ts";
 import type { Alerts } from "./office-alerts.ts";
 import {
+  type AlertDocument,
   alertSchema,
   type ResolvedAlertDocument,
   resolvedAlertSchema,
@@ -32,9 +35,11 @@ const EXAMPLE_ALERT = "office/time-zone-unknown";
 const NOT_SILENCED = "This alert isn't silenced.";
 const UNKNOWN_ALERT = "There is no alert with this ID.";
 
-const alertParameters = v.object({
-  alert: described(textParameter(EXAMPLE_ALERT), "The alert's ID, with each slash written as %2F."),
-});
+const alertId = described(
+  textParameter(EXAMPLE_ALERT),
+  "The alert's ID, with each slash written as %2F.",
+);
+const alertParameters = v.object({ alert: alertId });
 
 export const alertOperations: readonly Operation<Alerts>[] = [
   ...listOperations({
@@ -45,6 +50,36 @@ export const alertOperations: readonly Operation<Alerts>[] = [
     item: { summary: "Get an alert", field: "id", example: EXAMPLE_ALERT },
     read: ({ caller }, alerts: Alerts) =>
       alerts.listNow().filter((alert) => isShownTo(audienceOf(caller), alert)),
+  }),
+  operation({
+    at: "POST /v1/alerts/{id}/acknowledge",
+    summary: `Say "I'm on it", which silences an alert until its next reminder would be due`,
+    needs: "use",
+    params: v.object({ id: alertId }),
+    returns: alertSchema,
+    answers: {
+      200: "The alert. If it was already silenced for at least as long, nothing has changed.",
+      401: "Visitors can never acknowledge an alert.",
+      403: "The API token doesn't cover all rooms that the alert affects.",
+      404: "There is no current alert with this ID.",
+    },
+    async run({ params: { id }, caller, context }, alerts: Alerts) {
+      if (caller.kind === "visitor") throw new Refused(401, refusal("needs-use"));
+
+      const alert = requireCurrentAlert(alerts, id, caller);
+      if (!reachesAlert(caller, alert, context.replica)) {
+        throw new Refused(403, refusal("token-not-allowed"));
+      }
+
+      const nowMs = Math.floor(context.use(nodesFeature).time.nowMs());
+      const untilMs = findNextReminderMs(Date.parse(alert.started_at), nowMs);
+      // A second tap neither shortens an administrator's silence nor replaces the first person.
+      if (alert.silenced_until && Date.parse(alert.silenced_until) >= untilMs) return alert;
+
+      const silence = { alert: id, title: storedTitleOf(alert), untilMs, isAcknowledged: true };
+      await caller.change([silenceTable.change(shortenAlertId(context, id), silence)]);
+      return requireCurrentAlert(alerts, id, caller);
+    },
   }),
   ...listOperations({
     path: "/v1/resolved-alerts",
@@ -92,7 +127,7 @@ export const alertOperations: readonly Operation<Alerts>[] = [
       const nowMs = context.use(nodesFeature).time.nowMs();
       const silence = {
         alert,
-        title: cutToBytes(problemTitle(found, "en"), NAME_BYTES_MAX),
+        title: storedTitleOf(found),
         untilMs: Math.round(nowMs + (parseDuration(body.for) ?? 0)),
         ...(body.note && { note: body.note }),
       };
@@ -122,6 +157,16 @@ function listResolved(context: FeatureContext): readonly ResolvedAlertDocument[]
     started_at: instant(startMs),
     resolved_at: instant(endMs),
   }));
+}
+
+function storedTitleOf(alert: Problem): string {
+  return cutToBytes(problemTitle(alert, "en"), NAME_BYTES_MAX);
+}
+
+function requireCurrentAlert(alerts: Alerts, id: string, caller: Caller): AlertDocument {
+  const alert = alerts.list().find((one) => one.id === id && isShownTo(audienceOf(caller), one));
+  if (alert === undefined) throw new Refused(404, refusal("alert-over"));
+  return alert;
 }
 
 function requireSilence(context: FeatureContext, alert: string): SilenceDocument {

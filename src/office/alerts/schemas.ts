@@ -20,6 +20,10 @@ export const alertSchema = v.object({
     v.nullable(time),
     "When the alert's silence ends, or null if the alert isn't silenced.",
   ),
+  acknowledged: optionalField(
+    v.object({ who: described(v.string(), "The name of the administrator or the API token.") }),
+    `Present while the alert is silenced because someone has said "I'm on it".`,
+  ),
 });
 export type AlertDocument = v.InferOutput<typeof alertSchema>;
 
@@ -45,5 +49,6 @@ export const silenceSchema = v.object({
   until: described(time, "When the silence ends."),
   note: v.nullable(v.string()),
   by: described(v.nullable(v.string()), "Who silenced the alert."),
+  acknowledged: optionalField(v.literal(true), `Present if they have said "I'm on it".`),
 });
 export type SilenceDocument = v.InferOutput<typeof silenceSchema>;

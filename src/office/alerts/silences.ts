@@ -17,10 +17,11 @@ export function shortenAlertId({ hash }: FeatureContext, id: string): string {
 export function findSilences(context: FeatureContext): ReadonlyMap<string, SilenceDocument> {
   const silences = new Map<string, SilenceDocument>();
   for (const { value, author } of silenceTable.rows(context.replica)) {
-    const { alert, title, untilMs, note = null } = value;
+    const { alert, title, untilMs, note = null, isAcknowledged } = value;
     if (untilMs <= context.use(nodesFeature).time.nowMs()) continue;
 
-    silences.set(alert, { alert, title, until: instant(untilMs), note, by: author?.name ?? null });
+    const silence = { alert, title, until: instant(untilMs), note, by: author?.name ?? null };
+    silences.set(alert, isAcknowledged ? { ...silence, acknowledged: true } : silence);
   }
   return silences;
 }

@@ -5,6 +5,12 @@
 import { tryOrUndefined } from "#base/result";
 import { SECRET_NAME, secretHint } from "#base/settings/values";
 
+/**
+ * Version 0.9.0 drops a whole destination if it has an unknown key, but only drops that key if it
+ * is stored for another host. A delay therefore has this host, and such a Pi sends without delay.
+ */
+const DELAY = { key: /^notifications\.[^.]+\.delay$/, host: "delay" };
+
 /** Whether the value of a key is a secret, or a URL that can contain one. */
 export function canBeSecret(key: string): boolean {
   return !key.startsWith("rules.") && (key.endsWith("url") || SECRET_NAME.test(nameOf(key)));
@@ -25,9 +31,10 @@ export function withoutSecret(key: string, value: unknown): unknown {
 
 /**
  * Returns the host to which the secret in `key` would be sent, according to the other settings in
- * its section. Returns "" if the key is a URL or isn't a secret.
+ * its section. Returns "" if the key is a URL or isn't a secret, except for a `DELAY`.
  */
 export function hostFor(key: string, settingAt: (key: string) => unknown): string {
+  if (DELAY.key.test(key)) return DELAY.host;
   if (!canBeSecret(key) || key.endsWith("url")) return "";
 
   // For the key `mqtt.password`, `sibling("url")` returns the value of `mqtt.url`.

@@ -86,8 +86,9 @@ export async function furnishOffice(context: TestContext) {
   await lab.call("POST /v1/network/sightings", { sightings: [{ mac: PHONE, ip: "192.0.2.100" }] });
   await office.run(5 * MINUTE_MS);
 
-  const [alert] = await lab.call<AlertDocument[]>("GET /v1/alerts");
+  const [alert, other] = await lab.call<AlertDocument[]>("GET /v1/alerts");
   await hall.call(`PUT /v1/silences/${encodeURIComponent(alert?.id ?? "")}`, { for: "7d" });
+  await lab.call(`POST /v1/alerts/${encodeURIComponent(other?.id ?? "")}/acknowledge`);
   await office.run(10 * SECOND_MS);
   return { office, lab, hall, kitchen, attic, zigbee, join, push };
 }

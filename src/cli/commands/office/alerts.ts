@@ -6,11 +6,13 @@ import { EXIT, ExitError } from "#base/exit";
 import type { Problem } from "#base/problems/problem";
 import { SECOND_MS } from "#base/time/time";
 import {
+  type AlertDocument,
   alertSchema,
   resolvedAlertSchema,
   silenceBody,
   silenceSchema,
 } from "#office/alerts/schemas";
+import { problemTitle } from "#office/alerts/shared/title";
 import type { Cli } from "../../cli.ts";
 import {
   addPeriod,
@@ -20,7 +22,7 @@ import {
   type Filters,
   fetchFiltered,
 } from "../../filters.ts";
-import { duration, localTime, section } from "../../format.ts";
+import { duration, localTime, section, type Zone } from "../../format.ts";
 import { apiAction, apiCommand, type CommandFile, wholeNumber } from "../../options.ts";
 import { hiddenProblemsNote, problemLine } from "../../problem-line.ts";
 import { roomNames } from "../../room-names.ts";
@@ -51,6 +53,14 @@ export const commands = {
         wholeNumber(1, HISTORY_LENGTH.max),
       )
       .action(run(listHistory));
+
+    addSubcommand(
+      "acknowledge",
+      `say "I'm on it", which silences an alert until its next reminder would be due`,
+      "leak",
+    )
+      .argument("<alert>", ID_HELP)
+      .action(run(acknowledge));
 
     const silences = addSubcommand("silences", "list the silences that haven't expired");
     silences.action(run(listSilences));
@@ -89,8 +99,7 @@ async function listAlerts(cli: Cli, filters: Filters): Promise<void> {
   const zone = await cli.zone();
   const entries = await describeAlerts(cli, alerts, (alert) => {
     const since = `since ${localTime(alert.started_at, zone)}`;
-    if (alert.silenced_until === null) return since;
-    return `${since}, silenced until ${localTime(alert.silenced_until, zone)}`;
+    return alert.silenced_until === null ? since : `${since}, ${describeSilence(alert, zone)}`;
   });
   await printEntries(cli, entries, explainEmpty(filters, "There are no alerts.\n"));
 }
@@ -135,6 +144,28 @@ async function printEntries(cli: Cli, entries: readonly string[], ifEmpty: strin
 
   const hint = hiddenProblemsNote(await cli.api.access());
   if (hint !== undefined) cli.stdout(`\n${hint}\n`);
+}
+
+function describeSilence({ silenced_until, acknowledged }: AlertDocument, zone: Zone): string {
+  const silence = `silenced until ${localTime(silenced_until ?? "", zone)}`;
+  return acknowledged ? `${silence}, because ${acknowledged.who} is on it` : silence;
+}
+
+async function acknowledge(cli: Cli, part: string): Promise<void> {
+  const ids = (await fetchAlerts(cli)).map(({ id }) => id);
+  const id = matchId(ids, part);
+  if (id === undefined) {
+    throw new ExitError(
+      EXIT.failed,
+      `No current alert has "${part}" in its ID. To see the IDs, run "watercooler alerts".`,
+    );
+  }
+
+  const path = `/v1/alerts/${encodeURIComponent(id)}/acknowledge`;
+  const answer = await cli.api.send("POST", path);
+  const alert = cli.api.checked(path, answer, alertSchema);
+  const silence = describeSilence(alert, await cli.zone());
+  cli.report(answer, `"${problemTitle(alert, "en")}" is ${silence}.\n`);
 }
 
 interface SilenceOptions {

@@ -90,12 +90,13 @@ class Mattermost extends ChatBot {
    * Posts a message. After a failure, the outcome is "later" if it is worth retrying, and "refused"
    * if it isn't.
    */
-  async post({ channel, text, thread }: Post): Promise<Delivery> {
+  async post({ channel, text, url, thread }: Post): Promise<Delivery> {
     try {
       const id = await this.resolveChannelId(channel);
       if (typeof id !== "string") return id;
 
-      const body = { channel_id: id, message: escapeMarkdown(text), root_id: thread ?? "" };
+      const message = escapeMarkdown(text) + (url === undefined ? "" : `\n${url}`);
+      const body = { channel_id: id, message, root_id: thread ?? "" };
       const reply = await this.call("POST", "/api/v4/posts", body);
       // The channel may have been archived, and its name given to a new one.
       if (NO_CHANNEL_STATUSES.includes(reply.status)) this.channelIds.delete(channel);

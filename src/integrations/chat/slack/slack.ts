@@ -90,11 +90,11 @@ class Slack extends ChatBot {
     return this.context.records.idOf(this.name, this.bot.team, this.bot.user);
   }
 
-  async post({ channel, text, thread }: Post): Promise<Delivery> {
+  async post({ channel, text, url, thread }: Post): Promise<Delivery> {
     try {
       await this.web.chat.postMessage({
         channel,
-        text: escapeMarkup(text),
+        text: escapeMarkup(text) + (url === undefined ? "" : `\n<${url}>`),
         mrkdwn: false,
         parse: "none",
         link_names: false,

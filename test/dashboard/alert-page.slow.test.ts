@@ -1,0 +1,99 @@
+// Follows the link of a notification on a phone, and says "I'm on it".
+
+import assert from "node:assert/strict";
+import test, { type TestContext } from "node:test";
+import type { Page } from "playwright-core";
+import { textsIn } from "#base/language/translate";
+import { alertHref } from "#office/alerts/shared/alert-link";
+import { OLIVIA } from "../support/administrator.ts";
+import { RealOffice } from "../support/real-office.ts";
+import { until, WAIT_MS_MAX } from "../support/until.ts";
+import { launch, PHONE, skip } from "./chromium.ts";
+import { inspect } from "./inspect.ts";
+import { continueToEncryptedPage, sendPassword, WARNING_ACCEPTED } from "./sign-in.ts";
+
+const HOST = "watercooler.local";
+const t = textsIn("en", "common");
+
+const onItButton = (page: Page) => page.getByRole("button", { name: t("acknowledgement.add") });
+const title = (page: Page) => page.getByRole("heading", { name: /There is a water leak/ });
+
+async function startWithLeak(context: TestContext) {
+  const office = await RealOffice.start(context, ["kitchen"]);
+  const [pi = assert.fail()] = office.nodes;
+  await office.addAdministrator();
+  const report = (value: boolean) =>
+    pi.send("POST", "/v1/readings", { sensor: "box", kind: "leak", value });
+  await report(true);
+
+  const browser = await launch({ flags: [`--host-resolver-rules=MAP ${HOST} 127.0.0.1`] });
+  context.after(() => browser.close());
+  const open = async (url: string, colorScheme: "light" | "dark" = "light") => {
+    const options = { ...WARNING_ACCEPTED, viewport: PHONE, locale: "en-GB", colorScheme };
+    const page = await browser.newPage(options);
+    page.setDefaultTimeout(WAIT_MS_MAX);
+    await page.goto(url);
+    return page;
+  };
+  const origin = `http://${HOST}:${new URL(pi.api ?? "").port}`;
+  const href = alertHref("room/kitchen/rule/leak:kitchen-box");
+  return { pi, report, open, origin, href, link: `${origin}/${href}` };
+}
+
+test("the link leads through signing in, and outlasts its alert", { skip }, async (context) => {
+  const { pi, report, open, origin, href, link } = await startWithLeak(context);
+  const visitor = await open(`${origin}/?language=pt-PT${href}`, "dark");
+  await visitor.locator(".alert-page").waitFor();
+  await inspect(visitor, "alert-visitor-pt-dark");
+
+  const page = await open(link);
+  await onItButton(page).click();
+  await continueToEncryptedPage(page);
+  await sendPassword(page, OLIVIA.name, OLIVIA.password);
+  await page.getByText(t("acknowledgement.help")).waitFor();
+  assert.deepEqual(await pi.send("GET", "/v1/silences"), []);
+  await inspect(page, "alert-firing-en-light");
+
+  await onItButton(page).click();
+  await page.locator(".alert-page").getByText(OLIVIA.name).waitFor();
+  await inspect(page, "alert-on-it-en-light");
+  await visitor.locator(".alert-page [role=status] b").waitFor();
+  assert.ok(!(await visitor.locator("main").innerText()).includes(OLIVIA.name));
+  await inspect(visitor, "alert-on-it-pt-dark");
+
+  await report(false);
+  await pi.setOffice({ access: { visitors: "none" } });
+  const late = await open(link, "dark");
+  await late.getByRole("button", { name: t("closedOffice.signIn") }).click();
+  await continueToEncryptedPage(late);
+  await sendPassword(late, OLIVIA.name, OLIVIA.password);
+  await title(late).waitFor();
+  await late.getByText(t("alertPage.over")).waitFor();
+  await inspect(late, "alert-ended-en-dark");
+});
+
+test("a share link's holder needs one tap, but not on a wall screen", { skip }, async (context) => {
+  const { pi, open, origin, href, link } = await startWithLeak(context);
+  const { token } = await pi.createToken({ name: "Ana", role: "use", room: "kitchen" });
+  const page = await open(`${origin}/#token=${token}`);
+  await until("the token is stored", () =>
+    page.evaluate<boolean>(`"watercooler.token" in localStorage`),
+  );
+
+  await page.goto(`${origin}/wall${href}`);
+  await title(page).waitFor();
+  assert.equal(await onItButton(page).count(), 0);
+
+  await page.goto(`${origin}/${alertHref("office/join-code-created/Nora")}`);
+  await page.getByText(t("alertPage.overOrHidden")).waitFor();
+  await inspect(page, "alert-unknown-en-light");
+
+  await page.goto(`${origin}/#/problems`);
+  await onItButton(page).waitFor();
+  await inspect(page, "alert-list-en-light");
+
+  await page.goto(link);
+  await title(page).waitFor();
+  await onItButton(page).click();
+  await page.locator(".alert-page").getByText("Ana").waitFor();
+});
