@@ -4,13 +4,19 @@ import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import type { Page } from "playwright-core";
 import { textsIn } from "#base/language/translate";
+import { destinationSettings } from "#config/office-schema";
 import { alertHref } from "#office/alerts/shared/alert-link";
 import { OLIVIA } from "../support/administrator.ts";
 import { RealOffice } from "../support/real-office.ts";
 import { until, WAIT_MS_MAX } from "../support/until.ts";
 import { launch, PHONE, skip } from "./chromium.ts";
 import { inspect } from "./inspect.ts";
-import { continueToEncryptedPage, sendPassword, WARNING_ACCEPTED } from "./sign-in.ts";
+import {
+  continueToEncryptedPage,
+  openSignedIn,
+  sendPassword,
+  WARNING_ACCEPTED,
+} from "./sign-in.ts";
 
 const HOST = "watercooler.local";
 const t = textsIn("en", "common");
@@ -21,7 +27,7 @@ const title = (page: Page) => page.getByRole("heading", { name: /There is a wate
 async function startWithLeak(context: TestContext) {
   const office = await RealOffice.start(context, ["kitchen"]);
   const [pi = assert.fail()] = office.nodes;
-  await office.addAdministrator();
+  const session = await office.addAdministrator();
   const report = (value: boolean) =>
     pi.send("POST", "/v1/readings", { sensor: "box", kind: "leak", value });
   await report(true);
@@ -37,13 +43,13 @@ async function startWithLeak(context: TestContext) {
   };
   const origin = `http://${HOST}:${new URL(pi.api ?? "").port}`;
   const href = alertHref("room/kitchen/rule/leak:kitchen-box");
-  return { pi, report, open, origin, href, link: `${origin}/${href}` };
+  return { pi, session, report, open, origin, href, link: `${origin}/${href}` };
 }
 
 test("the link leads through signing in, and outlasts its alert", { skip }, async (context) => {
   const { pi, report, open, origin, href, link } = await startWithLeak(context);
-  const visitor = await open(`${origin}/?language=pt-PT${href}`, "dark");
-  await visitor.locator(".alert-page").waitFor();
+  const visitor = await open(`${origin}/?language=pt${href}`, "dark");
+  await visitor.getByText(textsIn("pt", "common")("acknowledgement.whoMay")).waitFor();
   await inspect(visitor, "alert-visitor-pt-dark");
 
   const page = await open(link);
@@ -96,4 +102,29 @@ test("a share link's holder needs one tap, but not on a wall screen", { skip }, 
   await title(page).waitFor();
   await onItButton(page).click();
   await page.locator(".alert-page").getByText("Ana").waitFor();
+});
+
+test("the form of every type of destination has a delay", { skip }, async (context) => {
+  const { pi, session, open } = await startWithLeak(context);
+  await pi.setOffice({
+    notifications: { second: { to: "webhook", url: "http://127.0.0.1:9/", events: ["report"] } },
+  });
+  const page = await open("about:blank");
+  await openSignedIn(page, `${pi.api}/#/settings/alerts`, session);
+
+  const delay = page.locator('[id^="setting-notifications."][id$=".delay"]');
+  await page.locator(".item > summary").click();
+  await delay.fill("15");
+  await page.getByRole("button", { name: "Save", exact: true }).click();
+  await until("the delay is stored", async () =>
+    /"delay": ?"15min"/.test(await pi.text("/v1/settings")),
+  );
+  await inspect(page, "alert-delay-form");
+
+  for (const add of await page.locator(".list > .actions > button").all()) await add.click();
+  await until(
+    "each has a delay",
+    async () => (await delay.count()) === destinationSettings.options.length + 1,
+    15_000,
+  );
 });

@@ -7,6 +7,7 @@ import { MINUTE_MS } from "#base/time/time";
 import { DELIVERED } from "#integrations/delivery";
 import { EPISODES_PER_ALERT_MAX } from "#office/alerts/history/episodes";
 import type { AlertDocument } from "#office/alerts/schemas";
+import { settingsTable } from "#office/settings/tables";
 import { officeOf } from "./alert-office.ts";
 import { LEAK, LoneSender, NO_ANSWER, OFFLINE, STUFFY } from "./lone-sender.ts";
 
@@ -157,4 +158,10 @@ test("an acknowledgement ends at the next reminder, and shortens no silence", as
 
   const { until } = await pi.call<{ until: string }>(`PUT /v1/silences/${path}`, { for: "7d" });
   assert.equal((await acknowledge()).silenced_until, until);
+});
+
+test("a delay is stored with a host, so that version 0.9.0 keeps its destination", async (context) => {
+  const { pi } = await startWithDelay(context, ["critical"], "1min");
+  const row = settingsTable.rows(pi.context.replica).find(({ key }) => key.endsWith(".delay"));
+  assert.deepEqual(row?.value, { value: "1min", host: "delay" });
 });

@@ -85,7 +85,8 @@ export class IntegrationsOffice {
       ntfy: this.called("/topic").length,
       mqtt: broker.published.length,
       slack: slack.posts.filter(({ channel }) => channel === "#office").length,
-      mattermost: mattermost.posts.filter(({ message }) => message.startsWith(`Kitchen: ${HOT}\n`)).length,
+      mattermost: mattermost.posts.filter(({ message }) => message.startsWith(`Kitchen: ${HOT}\n`))
+        .length,
     };
   }
 

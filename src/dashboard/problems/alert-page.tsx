@@ -101,11 +101,12 @@ function AlertDetails(props: {
   return (
     <div class="alert-page">
       <PageTitle
-        title={titleOf(alert, locale)}
+        title={t("alerts.alert")}
         parent={{ title: t("tabs.problems"), href: ALERTS_HREF }}
         summary={resolvedAt ? <Status tone="good">{t("pastAlerts.resolved")}</Status> : severity}
       />
       <div class="panel alert-response">
+        <h3>{titleOf(alert, locale)}</h3>
         <p>
           {resolvedAt ? t("alertPage.over") : withUnbrokenUnits(detailOf(alert, locale))}{" "}
           <LearnMore type={alert.type} />

@@ -7,7 +7,8 @@ export const ALERTS_HREF = "#/problems";
  * would read it as formatting, or as the end of the link.
  */
 export function alertHref(id: string): string {
-  const encoded = encodeURIComponent(id.toWellFormed())
+  // `encodeURIComponent` throws on half of a surrogate pair, which would hold up the message.
+  const encoded = encodeURIComponent(id.replace(/\p{Surrogate}/gu, "\ufffd"))
     .replaceAll("%2F", "/")
     .replace(/[!'()*._~]/g, (mark) => `%${mark.charCodeAt(0).toString(16).toUpperCase()}`);
   return `${ALERTS_HREF}/${encoded}`;
