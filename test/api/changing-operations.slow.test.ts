@@ -209,9 +209,11 @@ test("every change is audited or routine, and no limited token reaches elsewhere
   updater.end("rolled_back", "stopped");
   await office.run(MINUTE_MS);
   const alert = await findFirstId("/v1/alerts");
-  await step("POST /v1/alerts/{id}/acknowledge", [alert]);
   await step("PUT /v1/silences/{alert}", [alert], { for: "4h" });
   await step("DELETE /v1/silences/{alert}", [alert]);
+  lab.measureAll({ leak: 1 }, { room: "lab", sensor: "sink" });
+  await office.run(5 * SECOND_MS);
+  await step("POST /v1/alerts/{id}/acknowledge", [await findFirstId("/v1/alerts")]);
   await step("POST /v1/updates/rollout/resume");
   await step("DELETE /v1/updates/rollout");
   await step("POST /v1/nodes/{node}/restart", ["lab-pi"]);

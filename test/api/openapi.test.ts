@@ -101,7 +101,8 @@ test("a write operation describes its errors for missing permissions and invalid
 });
 
 const SUMMARY_VERBS = `
-  Add Ask Call Cancel Change Check Choose Clear Copy Create Decline Delete Download Exclude Export Get
+  Acknowledge Add Ask Call Cancel Change Check Choose Clear Copy Create Decline Delete Download
+  Exclude Export Get
   Identify Import List Name Open Place Reconnect Register Remove Rename Replace Report Restart
   Resume Revoke Send Set Sign Simulate Split Start Suggest Test Unplug Unregister Update Upload
 `

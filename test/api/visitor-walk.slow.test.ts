@@ -90,6 +90,7 @@ test("by default, visitors see people and hosts, but less than administrators", 
   const exchanges = await walk(context, pi, ALL);
   assert.deepEqual(findUnseen(exchanges, PEOPLE_AND_HOSTS), []);
   assert.deepEqual(findLeaks(exchanges, ALWAYS_HIDDEN), []);
+  assert.deepEqual(await pi.call("GET /v1/silences"), [], "no request has silenced an alert");
 
   const leaks = findLeaks(exchanges, PEOPLE_AND_HOSTS);
   for (const source of ["/ask?", "/mcp", "/alerts", "/resolved-alerts", "/devices:", "socket"]) {

@@ -140,6 +140,7 @@ export const REQUESTS: Readonly<Record<string, readonly Variant[]>> = {
   "GET /v1/actuators/{room}/{actuator}/events": PLAIN,
   "GET /v1/alerts": PLAIN,
   "GET /v1/alerts/{id}": PLAIN,
+  "POST /v1/alerts/{id}/acknowledge": PLAIN,
   "GET /v1/bookings": PLAIN,
   "GET /v1/bookings/{room}": PLAIN,
   "GET /v1/devices": PLAIN,

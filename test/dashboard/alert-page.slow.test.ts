@@ -125,6 +125,5 @@ test("the form of every type of destination has a delay", { skip }, async (conte
   await until(
     "each has a delay",
     async () => (await delay.count()) === destinationSettings.options.length + 1,
-    15_000,
   );
 });

@@ -53,7 +53,7 @@ export const alertOperations: readonly Operation<Alerts>[] = [
   }),
   operation({
     at: "POST /v1/alerts/{id}/acknowledge",
-    summary: `Say "I'm on it", which silences an alert until its next reminder would be due`,
+    summary: `Acknowledge an alert ("I'm on it"), which silences it until its next reminder would be due`,
     needs: "use",
     params: v.object({ id: alertId }),
     returns: alertSchema,

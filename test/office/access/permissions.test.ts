@@ -4,6 +4,7 @@ import { err } from "#base/result";
 import { FEATURES, tables } from "#daemon/features";
 import { labelChange } from "#office/network/changes";
 import { phoneTable } from "#office/network/tables";
+import { silenceTable } from "#office/alerts/tables";
 import { phoneChange } from "#office/people/changes";
 import { targetChange } from "#office/rooms/changes";
 import { roomTable, targetTable } from "#office/rooms/tables";
@@ -29,7 +30,7 @@ async function piWithPhones(office: MemoryOffice): Promise<MemoryPi> {
 test("non-administrators can only change the LWW maps that declare a permission", async (context) => {
   const open = FEATURES.flatMap(({ permissions = [] }) => permissions.map(({ table }) => table));
   const names = open.map(({ name }) => name).sort();
-  assert.deepEqual(names, ["phone", "switch", "target", "thermostat"]);
+  assert.deepEqual(names, ["phone", "silence", "switch", "target", "thermostat"]);
 
   const pi = await onePi(context);
   const senders: Sender[] = [{ from: "elsewhere" }, { from: "maybe-proxy" }];
@@ -52,6 +53,17 @@ test("non-administrators can only change the LWW maps that declare a permission"
   const withoutPermission = [...changed].filter((name) => !names.includes(name));
   assert.deepEqual(withoutPermission, []);
   assert.ok(changed.has("target"));
+});
+
+test("no visitor can store a silence, and a token only an acknowledgement", async (context) => {
+  const pi = await onePi(context);
+  const { key, value } = silenceTable.example;
+  const acknowledgement = silenceTable.change(key, { ...value, isAcknowledged: true });
+  const user = await pi.createToken({ name: "Ana", role: "use" });
+
+  assert.equal(await outcomeOf(pi.change([acknowledgement], { ip: ANA.ip })), 401);
+  assert.equal(await outcomeOf(pi.change([silenceTable.change(key, value)], user)), 403);
+  assert.equal(await outcomeOf(pi.change([acknowledgement], user)), "ok");
 });
 
 test("a request with one refused change stores none of its changes", async (context) => {

@@ -255,7 +255,7 @@ chat:
     intervalMs: 60_000,
   });
 
-  const defaults = { events: ["critical", "warning", "info"], rooms: [], kinds: [] };
+  const defaults = { events: ["critical", "warning", "info"], rooms: [], kinds: [], delay: 0 };
   const topic = "watercooler/notifications/{room}";
   const hook = { url: "https://example.com/hook", secret: "s" };
   assert.deepEqual(notifications, [

@@ -131,7 +131,7 @@ test("a secret is never shown, and goes only to the host that it was entered for
 
   lab.set({ notifications: { hook: { rooms: ["lab"] } } });
   assert.deepEqual(lab.settings.now.notifications, [
-    { ...hook, rooms: ["lab"], kinds: [], events: ["critical", "warning", "info"] },
+    { ...hook, rooms: ["lab"], kinds: [], delay: 0, events: ["critical", "warning", "info"] },
   ]);
 
   // Another Pi writes a new broker address directly, which bypasses the checks.
