@@ -20,7 +20,7 @@ An API token's role determines what it can do:
 Role | Permissions
 --- | ---
 \`view\` | Read the office's data
-\`use\` | Read the office's data, set targets, adjust thermostats and switch actuators
+\`use\` | Read the office's data, set targets, adjust thermostats, switch actuators and acknowledge alerts
 \`push\` | Only send readings and report hosts
 \`admin\` | Do everything that an administrator can do
 

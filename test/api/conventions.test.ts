@@ -7,7 +7,8 @@ import { parseBound } from "#office/settings/period";
 import { OPERATIONS } from "./declared-operations.ts";
 
 /** The verbs of actions. Before you add one, check that none of these means the same. */
-const VERB = /\/(preview|test|scan|restart|restore|resume|finish|request|setup|backup|rollout|acknowledge)$/;
+const VERB =
+  /\/(preview|test|scan|restart|restore|resume|finish|request|setup|backup|rollout|acknowledge)$/;
 const LISTS = OPERATIONS.filter(
   ({ method, itemFields }) => method === "GET" && itemFields.length > 0,
 );
