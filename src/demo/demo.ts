@@ -324,7 +324,9 @@ function printReady(
 
   const count = addresses.length === 1 ? "1 Pi" : `${addresses.length} Pis`;
   const source = recording ? `readings from ${recording.join(", ")}` : "simulated sensors";
-  const signed = nodes.flatMap(({ rooms }) => rooms).findLast(({ plan }) => plan.isBookable);
+  const bookable = nodes.flatMap(({ rooms }) => rooms).filter(({ plan }) => plan.isBookable);
+  // A room with a calendar may be booked, and then its sign has no buttons.
+  const signed = bookable.find(({ plan }) => !plan.hasCalendar) ?? bookable[0];
   const messages = recording ? "" : "The office's notifications will appear here. ";
   stdout(
     `\nThe demo office is running: ${count} with ${source}.\n\n` +

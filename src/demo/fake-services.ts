@@ -8,10 +8,15 @@ import { text } from "node:stream/consumers";
 import { mappingOf } from "#base/settings/values";
 import { parseJson } from "#base/text/json";
 import { visibleText } from "#base/text/visible-text";
+import { MINUTE_MS } from "#base/time/time";
+import { meetingAt } from "./habits.ts";
 import type { OfficeDay } from "./office-day.ts";
+import type { OfficePlan } from "./offices/plan.ts";
 
 /** The path of the webhook that has a delay. */
 export const SECOND_PERSON_PATH = "/second-person";
+/** A room can be taken for at least this long after the demo's start. */
+const FREE_MS = 15 * MINUTE_MS;
 
 /**
  * Runs the server on loopback until `ended` aborts, and returns its URL. `GET /ROOM` returns a
@@ -36,12 +41,26 @@ export async function serveOutside(
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
+/**
+ * A visitor must be able to take a room at once. If every room that can be booked has a calendar,
+ * the meetings around the demo's start are therefore left out.
+ */
+function findCancelled({ rooms, meetings }: OfficePlan, start: Date) {
+  if (rooms.some(({ isBookable, hasCalendar }) => isBookable && !hasCalendar)) return [];
+
+  const times = [start, new Date(start.getTime() + FREE_MS)];
+  return meetings.filter((meeting) => times.some((time) => meetingAt(time, [meeting])));
+}
+
 /** Returns a room's weekly meetings as iCalendar (RFC 5545), in the office's local time. */
 function calendarOf({ startMs, office }: OfficeDay, room = ""): string {
   const start = new Date(startMs);
   // The meetings begin in the previous week. `Date` accepts a day of the month below 1.
   const previousWeekSunday = start.getDate() - start.getDay() - 7;
-  const meetings = office.meetings.filter((meeting) => meeting.room === room);
+  const cancelled = findCancelled(office, start);
+  const meetings = office.meetings.filter(
+    (meeting) => meeting.room === room && !cancelled.includes(meeting),
+  );
   const events = meetings.flatMap(({ title, hours: [days, from, to] }, number) =>
     // `days` has a digit per weekday, with Sunday as 0. `from` and `to` are hours, such as 9.5.
     [...days].flatMap((day) => {
