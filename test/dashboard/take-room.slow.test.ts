@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
+import { basename } from "node:path";
 import test, { type TestContext } from "node:test";
 import type { Page } from "playwright-core";
 import type { RoomDocument } from "#office/rooms/schemas";
@@ -76,6 +77,33 @@ test("one tap at a sign takes the room on every Pi, where it is extended and end
   );
   await lab.cli("rooms", "end", "booth");
   await button(sign, "15 min").waitFor();
+});
+
+test("the second half of a double tap doesn't undo the first", { skip }, async (context) => {
+  const pi = await startBookedOffice(context);
+  const { port } = await serveDashboard(context, pi);
+  const page = await open(context, `http://127.0.0.1:${port}/sign?room=cupboard`);
+  const steps: string[] = [];
+  page.on("request", (request) => {
+    if (request.url().includes("/v1/bookings/")) steps.push(basename(request.url()));
+  });
+  // The page makes the second tap itself as soon as it can, however slow this machine is.
+  const tapTwice = async (first: string, second: string) => {
+    await button(page, first).click({ trial: true });
+    await page.evaluate(`new MutationObserver((_, observer) => {
+      const buttons = [...document.querySelectorAll("button")];
+      const button = buttons.find(({ textContent }) => textContent === "${second}");
+      if (button === undefined || button.closest("[aria-busy=true]")) return;
+      observer.disconnect();
+      button.click();
+    }).observe(document.body, { subtree: true, childList: true, attributes: true })`);
+    await button(page, first).click();
+    await button(page, second).click({ trial: true });
+  };
+
+  await tapTwice("60 min", "End");
+  await tapTwice("End", "60 min");
+  assert.deepEqual(steps, ["take", "end"]);
 });
 
 test("a sign only has buttons if the room can be taken, by this user, outside a frame", {

@@ -15,6 +15,8 @@ import { hasCalendar } from "./presence.ts";
 
 /** No one closes a message on a door sign, where it would puzzle the next person. */
 const ERROR_MS = 20_000;
+/** New buttons ignore taps for this long, or a double tap on "60 min" would also select "End". */
+const SETTLE_MS = 700;
 
 interface Props {
   readonly room: RoomDocument;
@@ -38,11 +40,12 @@ export function TakeRoom({ room, calendar, place }: Props) {
 
   const taken = calendar?.taken;
   const canTake = whyNotTakeable(room.bookable, calendar?.now) === undefined;
+  const isSettling = useHasJustChanged(`${canTake} ${taken !== undefined}`);
   if (isFramed() || !may(user, "use", room.room)) return null;
   if (!canTake && !taken && error === "") return null;
 
   const request = async (step: "take" | "extend" | "end", body?: object) => {
-    if (isBusy) return;
+    if (isBusy || isSettling) return;
 
     setError("");
     setBusy(true);
@@ -64,19 +67,43 @@ export function TakeRoom({ room, calendar, place }: Props) {
       <p class="take-buttons">
         {canTake &&
           TAKE_MINUTES.map((minutes) => (
-            <button key={minutes} type="button" onClick={() => request("take", { minutes })}>
+            <button
+              key={minutes}
+              type="button"
+              aria-disabled={isSettling}
+              onClick={() => request("take", { minutes })}
+            >
               {t("minutes", { minutes })}
             </button>
           ))}
         {taken && !canTake && room.bookable && (
-          <button type="button" disabled={!taken.can_extend} onClick={() => request("extend")}>
+          <button
+            type="button"
+            disabled={!taken.can_extend}
+            aria-disabled={isSettling}
+            onClick={() => request("extend")}
+          >
             {t("extend", { minutes: EXTEND_MINUTES })}
           </button>
         )}
-        {taken && <SecondaryButton onClick={() => request("end")}>{t("end")}</SecondaryButton>}
+        {taken && (
+          <SecondaryButton aria-disabled={isSettling} onClick={() => request("end")}>
+            {t("end")}
+          </SecondaryButton>
+        )}
       </p>
       {error !== "" && <p role="alert">{error}</p>}
       {error === "" && hasCalendar(calendar) && <p class="note">{t("notInCalendar")}</p>}
     </section>
   );
+}
+
+/** Whether a value has changed within the last `SETTLE_MS`. */
+function useHasJustChanged(value: string): boolean {
+  const [settled, setSettled] = useState(value);
+  useEffect(() => {
+    const timer = setTimeout(() => setSettled(value), SETTLE_MS);
+    return () => clearTimeout(timer);
+  }, [value]);
+  return settled !== value;
 }
