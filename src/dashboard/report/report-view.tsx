@@ -14,7 +14,7 @@ import { localDate } from "#base/time/week";
 import type { ReportAlert, ReportDocument } from "#office/report/schemas";
 import { alertSentences } from "#office/report/shared/alert-sentences";
 import { unpricedSentences } from "#office/report/shared/cost-sentences";
-import { figureSentences } from "#office/report/shared/findings";
+import { figureSentences, hasFigures } from "#office/report/shared/findings";
 import { parseReportPeriod } from "#office/report/shared/period";
 import { floorKey, floorsCalled } from "#office/rooms/shared/floor-key";
 import { nodeNowMs } from "../browser/node-clock.ts";
@@ -77,9 +77,8 @@ export function ReportView({ office, period, floor }: Props) {
     },
   });
   const report = read.data;
-  // `office.data` is the fraction of the period that has readings.
   const isDefaultPeriodEmpty =
-    period === "" && report?.progress === null && report.complete && !report.office.data;
+    period === "" && report?.progress === null && report.complete && !hasFigures(report.office);
   useEffect(() => {
     if (isDefaultPeriodEmpty) setDefaultPeriod("this-week");
   }, [isDefaultPeriodEmpty]);
@@ -215,8 +214,8 @@ function Contents({ report: received, presentRooms }: FiguresProps) {
     rooms: found.rooms.map((room) => ({ ...room, name: roomText(room.room, room.name) })),
   }));
   const sentences = figureSentences({ ...report, findings }, format.formats);
-  const { data, energy_kwh, estimated_kwh = null } = report.office;
-  if (!data && estimated_kwh === null) {
+  const { energy_kwh, estimated_kwh = null } = report.office;
+  if (!hasFigures(report.office) && estimated_kwh === null) {
     return (
       <>
         <CriticalAlerts report={report} />

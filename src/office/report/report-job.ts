@@ -34,7 +34,7 @@ import type { ReportDocument, ReportLimits } from "./schemas.ts";
 import { type DaySource, OFFICE, type Terms, type TermVersion } from "./setting-history.ts";
 import { mergeLimits } from "./shared/limits.ts";
 import { parseReportPeriod } from "./shared/period.ts";
-import { type DaySlice, shareOf, sliceDay, Tally } from "./tally.ts";
+import { type DaySlice, SENSOR_FLAGS, shareOf, sliceDay, Tally } from "./tally.ts";
 
 export interface ReportQuery extends PlaceQuery {
   /** An exact span of whole minutes to report on, instead of a `period`. */
@@ -345,9 +345,7 @@ function tallyIn<K>(tallies: Map<K, Tally>, key: K): Tally {
  */
 function buildRow(view: Room, tally: Tally, limits: ReportLimits): ReportDocument["rooms"][number] {
   const { room, floor = null, building = null, expected } = view;
-  const flags = Object.values(KNOWN).filter(
-    (flag) => tally.minutes(flag) > 0 || (expected & flag) !== 0,
-  );
+  const flags = SENSOR_FLAGS.filter((flag) => tally.minutes(flag) > 0 || (expected & flag) !== 0);
   tally.sensors = flags.length;
 
   const row = { room, name: labelOf(view), floor, building, ...Tally.figures([tally]), limits };

@@ -87,9 +87,15 @@ export function sliceDay(
   return slices;
 }
 
+/**
+ * The flags that count for the share of data. Bookings don't, because a room without a calendar only
+ * records them once someone has taken it, and the time before that is no sensor's failure.
+ */
+export const SENSOR_FLAGS = Object.values(KNOWN).filter((flag) => flag !== KNOWN.booked);
+
 /** Counts the minutes of one or more rooms for each combination of flags. */
 export class Tally {
-  /** The number of `KNOWN` flags that a minute has if all sensors work. */
+  /** The number of `SENSOR_FLAGS` that a minute has if all sensors work. */
   sensors = 0;
   readonly limits: Partial<UsedLimits>[] = [];
   private readonly byFlags = new Map<number, number>();
@@ -198,7 +204,7 @@ export class Tally {
     const inHour = (field: "used" | "known", hour: number) =>
       sum((tally) => tally[field][hour] ?? 0);
     const inUse = (hour: number) => shareOf(inHour("used", hour), inHour("known", hour));
-    const measured = Object.values(KNOWN).reduce((total, flag) => total + minutes(flag), 0);
+    const measured = SENSOR_FLAGS.reduce((total, flag) => total + minutes(flag), 0);
     const expected = sum((tally) => tally.sensors * tally.minutes());
     const { energy_kwh, ...costs } = EnergyUse.figures(tallies.map(({ energy }) => energy));
 

@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
+import { Formats } from "#base/language/formats";
+import { textsIn } from "#base/language/translate";
 import { codesOf } from "#base/problems/diagnosis";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { Refused } from "#feature/operation";
@@ -7,6 +9,7 @@ import { encodeWrite } from "#mesh/tables/lww-map-write";
 import type { AuditEventDocument } from "#office/access/schemas";
 import type { BookingsDocument } from "#office/calendars/schemas";
 import { takenTable } from "#office/calendars/tables";
+import { figureSentences } from "#office/report/shared/findings";
 import type { RoomDocument } from "#office/rooms/schemas";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { readSentences } from "../../support/audit-log.ts";
@@ -289,4 +292,16 @@ test("the report counts the time for which a room without a calendar was taken",
 
   const { rooms } = await reportOf(lab, "2026-W02");
   assert.equal(rooms.find(({ room }) => room === "lab")?.booked_h, 0.25);
+});
+
+test("taking a room doesn't make the report say that readings are missing", async (context) => {
+  const { office, lab } = await startOffice(context);
+  await take(lab, 15);
+  await office.run(20 * MINUTE_MS);
+
+  const report = await reportOf(lab, "2026-W02");
+  assert.deepEqual(report.findings, []);
+  assert.equal(report.office.data, null);
+  const noData = textsIn("en", "findings")("noData");
+  assert.ok(!figureSentences(report, new Formats("en")).includes(noData));
 });

@@ -91,7 +91,7 @@ test("a gap in the data counts as neither empty nor comfortable, and the future 
   const { heat_map, ...lab } = report.office;
   // The last values, from 11:50, are valid until 12:10. Use ends ten minutes after the motion.
   assert.deepEqual(lab, {
-    data: 0.313,
+    data: 0.232,
     working_h: 10,
     use: 0.514,
     used_h: 2.15,
@@ -115,7 +115,7 @@ test("a gap in the data counts as neither empty nor comfortable, and the future 
   assert.deepEqual(heat_map[0]?.slice(7, 14), [null, 1, 1, 0.15, 0, 0, null]);
   assert.deepEqual([report.until, report.next], ["2026-01-05T18:00:00.000Z", null]);
   assert.deepEqual(report.days, [
-    { date: "2026-01-05", data: 0.313, use: 0.514, price_per_kwh: null },
+    { date: "2026-01-05", data: 0.232, use: 0.514, price_per_kwh: null },
   ]);
 
   // The same day now comes from the cache, and is evaluated with different working hours.

@@ -1,7 +1,7 @@
 // The command that prints the report on alerts, people, rooms and energy for a week or a month.
 
 import { type ReportDocument, reportSchema } from "#office/report/schemas";
-import { reportSummary } from "#office/report/shared/findings";
+import { hasFigures, reportSummary } from "#office/report/shared/findings";
 import { limitSentences } from "#office/report/shared/limits";
 import type { Cli } from "../../cli.ts";
 import { addPlaceFilters, applyFilters, type Filters } from "../../filters.ts";
@@ -62,7 +62,13 @@ async function report(cli: Cli, period: string, { csv, ...filters }: Filters & {
   else if (cli.json) cli.printJson(document);
   else cli.stdout(await reportText(document, cli));
 
-  if (period === "last-week" && document.complete && !document.office.data && !csv && !cli.json) {
+  if (
+    period === "last-week" &&
+    document.complete &&
+    !hasFigures(document.office) &&
+    !csv &&
+    !cli.json
+  ) {
     cli.stderr(
       "There are no readings for last week. If your office is new, " +
         'try "watercooler report this-week".\n',

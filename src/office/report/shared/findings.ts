@@ -36,9 +36,16 @@ function findingSentence(finding: ReportFinding, formats: Formats): string {
   return t(finding.type, { rooms: list });
 }
 
+type Coverage = Pick<ReportFigures, "data"> & Partial<Pick<ReportFigures, "booked_h">>;
+
+/** Whether a period has any readings or bookings. `data` only counts the readings. */
+export function hasFigures({ data, booked_h = null }: Coverage): boolean {
+  return Boolean(data) || booked_h !== null;
+}
+
 /** The fields of a report's document that its sentences depend on. */
 interface Report extends ReportedAlerts {
-  readonly office: Pick<ReportFigures, "data" | "too_warm_h" | "bad_air_h">;
+  readonly office: Coverage & Pick<ReportFigures, "too_warm_h" | "bad_air_h">;
   readonly findings: readonly ReportFinding[];
 }
 
@@ -54,7 +61,7 @@ export function findingSentences(report: Report, formats: Formats, alertsMax = I
 export function figureSentences(report: Report, formats: Formats): string[] {
   const { office, findings, alerts, alerts_complete } = report;
   const t = textsIn(formats.language, "findings");
-  if (!office.data) return [t("noData")];
+  if (!hasFigures(office)) return [t("noData")];
   if (findings.length > 0) return findings.map((finding) => findingSentence(finding, formats));
 
   // A figure is null if nothing was measured during the hours that count.
