@@ -104,6 +104,19 @@ test("the second half of a double tap doesn't undo the first", { skip }, async (
   await tapTwice("60 min", "End");
   await tapTwice("End", "60 min");
   assert.deepEqual(steps, ["take", "end"]);
+
+  // Here the second tap comes after the answer, but before the buttons have changed.
+  await page.route("**/take", (route) => route.fulfill({ json: {} }));
+  await page.clock.install();
+  await page.clock.pauseAt(Date.now() + WAIT_MS_MAX);
+  const answered = page.waitForEvent("requestfinished", (request) =>
+    request.url().endsWith("/take"),
+  );
+  await button(page, "60 min").click();
+  await answered;
+  await button(page, "60 min").click({ force: true });
+  await page.evaluate(`fetch("/v1/access").then(() => {})`);
+  assert.deepEqual(steps, ["take", "end", "take"]);
 });
 
 test("a sign only has buttons if the room can be taken, by this user, outside a frame", {

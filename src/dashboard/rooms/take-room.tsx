@@ -44,14 +44,17 @@ export function TakeRoom({ room, calendar, place }: Props) {
   if (isFramed() || !may(user, "use", room.room)) return null;
   if (!canTake && !taken && error === "") return null;
 
+  const ignoresTaps = isBusy || isSettling;
   const request = async (step: "take" | "extend" | "end", body?: object) => {
-    if (isBusy || isSettling) return;
+    if (ignoresTaps) return;
 
     setError("");
     setBusy(true);
     const result = await sendIfAllowed("POST", `/v1/bookings/${room.room}/${step}`, body);
-    setBusy(false);
     if (!result.ok) setError(errorText(result, tCommon));
+    // The old buttons stay for a moment, and a second tap would be told that the room is booked.
+    if (result.ok && step === "take") setTimeout(() => setBusy(false), SETTLE_MS);
+    else setBusy(false);
   };
 
   const Heading = place === "page" ? "h3" : "h2";
@@ -70,7 +73,7 @@ export function TakeRoom({ room, calendar, place }: Props) {
             <button
               key={minutes}
               type="button"
-              aria-disabled={isSettling}
+              aria-disabled={ignoresTaps}
               onClick={() => request("take", { minutes })}
             >
               {t("minutes", { minutes })}
@@ -80,14 +83,14 @@ export function TakeRoom({ room, calendar, place }: Props) {
           <button
             type="button"
             disabled={!taken.can_extend}
-            aria-disabled={isSettling}
+            aria-disabled={ignoresTaps}
             onClick={() => request("extend")}
           >
             {t("extend", { minutes: EXTEND_MINUTES })}
           </button>
         )}
         {taken && (
-          <SecondaryButton aria-disabled={isSettling} onClick={() => request("end")}>
+          <SecondaryButton aria-disabled={ignoresTaps} onClick={() => request("end")}>
             {t("end")}
           </SecondaryButton>
         )}
