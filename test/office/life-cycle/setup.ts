@@ -53,8 +53,7 @@ export interface Setup {
   readonly rooms: ByKey<Room>;
   readonly devices: ByKey<Device>;
   readonly rules: ByKey<Rule>;
-  /** The rooms of each notification destination. */
-  readonly destinations: ByKey<readonly string[]>;
+  readonly destinations: ByKey<{ readonly rooms: readonly string[]; readonly delay: string }>;
   readonly tokens: ByKey<Token>;
   /** The mode of each room that has a thermostat. */
   readonly modes: ByKey<string>;
@@ -136,7 +135,7 @@ export const FURNISHED: Setup = {
     pumping: { ...always, switch: "pump" },
     airing: { room: "lab", kind: "temperature", above: 7, switch: "fan" },
   },
-  destinations: { keeper: ["spare"] },
+  destinations: { keeper: { rooms: ["spare"], delay: "15min" } },
   tokens: {
     panel: { name: "Panel", role: "use", floor: "2" },
     sign: { name: "Sign", role: "use", room: "spare" },

@@ -31,7 +31,7 @@ export function listBrokenUsers(setup: Setup, ledger: Ledger): string[] {
       rules,
       (rule, id) => canWork(rule, setup) && !ledger.isForFormerDevice(id, rule),
     ),
-    ...broken("destination", destinations, exist),
+    ...broken("destination", destinations, (destination) => exist(destination.rooms)),
     ...broken("token", tokens, ({ floor }) => floor === undefined || floors.includes(floor)),
     ...broken("device", devices, ({ for_rooms }) => exist(for_rooms)),
   ];
