@@ -1,4 +1,4 @@
-// Runs the commands in the README's section "On your own computer" as an ordinary user.
+// Runs the commands of the guide "Run it on your own computer" as an ordinary user.
 
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
@@ -13,6 +13,7 @@ import { assertWithin, until } from "../support/until.ts";
 
 const REPOSITORY = join(PROGRAM, "../..");
 const NOBODY = 65_534;
+const GUIDE = "docs/own-computer.md";
 const DEV_SERVER = `node -e 'http.createServer().listen(8080, "127.0.0.1", () => console.log("up"))'`;
 
 /**
@@ -56,7 +57,7 @@ function terminalsOn(context: TestContext, host: Host) {
   };
 }
 
-test("the README's commands run two nodes on one computer", {
+test("the guide's commands run two nodes on one computer", {
   skip: lanMissing(),
 }, async (context) => {
   const lan = new Lan([undefined, undefined, undefined]);
@@ -68,8 +69,10 @@ test("the README's commands run two nodes on one computer", {
 
   const [laptop, ...silent] = lan.hosts as [Host, ...Host[]];
   const type = terminalsOn(context, laptop);
-  const [up = "", add = "", upSecond = "", send = "", read = "", ...more] =
-    readmeCommands("On your own computer");
+  const [up = "", add = "", upSecond = "", send = "", read = "", ...more] = readmeCommands(
+    "Start two nodes",
+    GUIDE,
+  );
   assert.deepEqual(more, []);
 
   const devServer = type(DEV_SERVER);
@@ -120,8 +123,8 @@ test("the README's commands run two nodes on one computer", {
   const status = () => type(read.replace("rooms", "status")).output;
   await until("the nodes are connected", async () => /2 of 2 Pis online/.test(await status()));
 
-  const readme = readFileSync(join(REPOSITORY, "README.md"), "utf8");
-  const [, leave = ""] = /`(node \S+ pis remove[^`]*)`/.exec(readme) ?? [];
+  const guide = readFileSync(join(REPOSITORY, GUIDE), "utf8");
+  const [, leave = ""] = /`(node \S+ pis remove[^`]*)`/.exec(guide) ?? [];
   assert.match(await type(leave).output, /^Permanently removed/);
   await until("the second node is alone", async () => /^1 Pi online/m.test(await status()));
 });
@@ -132,7 +135,7 @@ test("a node in a terminal doesn't wait for a network", { skip: lanMissing() }, 
   const laptop = lan.hosts[0] as Host;
   ip("-n", laptop.name, "link", "del", "eth0");
 
-  const [up = ""] = readmeCommands("On your own computer");
+  const [up = ""] = readmeCommands("Start two nodes", GUIDE);
   const terminal = terminalsOn(context, laptop)(up);
   await terminal.prints(/Dashboard of .*isn't scanning/s);
   assert.doesNotMatch(await terminal.end("SIGINT"), /Waiting for a network/);
