@@ -132,3 +132,18 @@ test("a Pi doesn't delete its own events in place of an offline Pi's", async (co
   await office.run(2 * MINUTE_MS);
   assert.deepEqual(await targetEvents(lab), before);
 });
+
+test("the events of a Pi that removes itself stay in the audit log", async (context) => {
+  const { office, lab, hall, bea } = await twoPis(context);
+  for (const value of [20, 21]) await hall.call(SET_TARGET, { value }, bea);
+  await agreed(office);
+
+  await hall.call(`DELETE /v1/nodes/${hall.host.id}`);
+  await office.run(2 * MINUTE_MS);
+
+  assert.ok(lab.context.replica.isRetired(hall.host.id));
+  assert.deepEqual(await targetEvents(lab), [
+    "administrator Bea hall-pi 20",
+    "administrator Bea hall-pi 21",
+  ]);
+});

@@ -45,6 +45,22 @@ test("the next leak is sent once its silence has been deleted", async (context) 
   assert.match(String(await after(0.1)), /^Critical: .* water leak/);
 });
 
+test("a silence ends after its period, and the next leak is sent", async (context) => {
+  const { pi, after, report } = await startWithSink(context);
+  const [{ id } = assert.fail()] = await alertsAt(pi);
+  const countSilences = async () => (await pi.call<unknown[]>("GET /v1/silences")).length;
+  await pi.call(`PUT /v1/silences/${encodeURIComponent(id)}`, { for: "7min" });
+  await report(false);
+  await after(6);
+  assert.equal(await countSilences(), 1);
+
+  await after(2);
+  assert.equal(await countSilences(), 0);
+
+  await report(true);
+  assert.match(String(await after(0.1)), /^Critical: .* water leak/);
+});
+
 test("an alert that keeps returning keeps its latest episodes", async (context) => {
   const { pi, after, report } = await startWithSink(context);
   await report(false);

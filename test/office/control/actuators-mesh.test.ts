@@ -88,6 +88,16 @@ test('switching to "auto" cancels a manual override', async (context) => {
   assert.equal(heater.state, "off");
 });
 
+test('a manual "on" ends after the requested duration', async (context) => {
+  const { office, desk, heater } = await labAndDesk(context);
+  await office.wait(desk.call("PUT /v1/actuators/lab/heater", { state: "on", for: "2min" }));
+  await office.run(110 * SECOND_MS);
+  assert.equal(heater.state, "on");
+
+  await office.run(20 * SECOND_MS);
+  assert.equal(heater.state, "off");
+});
+
 test("a failing device is retried, and the other Pis see the problem", async (context) => {
   const { office, lab, desk, heater } = await labAndDesk(context);
   heater.isBroken = true;

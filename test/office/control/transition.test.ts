@@ -5,6 +5,8 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { fault } from "#base/problems/fault";
 import type { Switched } from "#base/readings/actuator";
+import { HOUR_MS } from "#base/time/time";
+import type { ActuatorMemory } from "#office/control/machine/core";
 import { initialMachine } from "#office/control/machine/states";
 import {
   type SwitchMachineEvent,
@@ -123,4 +125,30 @@ test("a plug whose timer expires during a slow read isn't switched on again", ()
   ]);
 
   assert.deepEqual(effects, []);
+});
+
+/** Starts from what a Pi has saved, finds the plug off, and returns the effects of the next check. */
+function restartWith(saved: Partial<ActuatorMemory>, measured: typeof COLD.measured) {
+  const blank = { sinceMs: 0, knownMs: 0, request: undefined, tripped: undefined };
+  const former: ActuatorMemory = { ...blank, state: "off", ...saved };
+  const check = { ...COLD, measured, policy: { ...HEATER, minOffTimeMs: 0 } };
+
+  const reading = transition(initialMachine(PLUG, former), check);
+  const answered = transition(reading.machine, report("off"));
+  return transition(answered.machine, check).effects;
+}
+
+const switchesOn = (effects: SwitchStep["effects"]) =>
+  effects.some((effect) => effect.type === "switch" && effect.to === "on");
+
+test('a manual "on" from before a restart doesn\'t switch a plug back on', () => {
+  const request = { state: "on", who: "Ana", untilMs: HOUR_MS } as const;
+
+  assert.equal(switchesOn(restartWith({ state: "on", request }, roomAt(24))), false);
+  assert.equal(switchesOn(restartWith({ state: "on", request }, roomAt(18))), true, "it is cold");
+});
+
+test("a tripped plug stays off after a restart, even if it no longer reports the trip", () => {
+  assert.equal(switchesOn(restartWith({ tripped: "overload" }, roomAt(18))), false);
+  assert.equal(switchesOn(restartWith({}, roomAt(18))), true, "it hasn't tripped");
 });

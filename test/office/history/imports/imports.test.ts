@@ -5,6 +5,7 @@ import Database from "better-sqlite3";
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
 import type { HistoryDocument } from "#office/history/schemas";
 import { SqliteHistory } from "#office/history/storage/file-sqlite";
+import type { MemoryPi } from "../../../support/memory-office.ts";
 import { chart, nowOf, pass } from "../readers.ts";
 import {
   createSeries,
@@ -62,6 +63,33 @@ test("a damaged day of an import is reported, and replaced with another Pi's cop
 
   await office.run(MINUTE_MS);
   assert.deepEqual(await readDays(), whole);
+});
+
+test("copying an import stops at an invalid block, and resumes there later", async (t) => {
+  const { office, lab, hall, todayMs } = await startOffice(t);
+  const readDays = (pi: MemoryPi) => chart(pi, todayMs - 3 * DAY_MS, todayMs, "1h");
+  const isCopied = async () => (await listImports(hall)).map(({ complete }) => complete);
+  await office.wait(hall.stop());
+  await importInto(lab, [createSeries(todayMs - 3 * DAY_MS, todayMs, 22)]);
+
+  // The second of the three days is invalid whenever the lab's Pi sends it.
+  const { readBlock } = SqliteHistory.prototype;
+  const { mock } = t.mock.method(
+    SqliteHistory.prototype,
+    "readBlock",
+    function (this: SqliteHistory, importId: string, number: number) {
+      return number === 1 ? Uint8Array.of(0) : readBlock.call(this, importId, number);
+    },
+  );
+  await hall.start();
+  await office.run(MINUTE_MS);
+  assert.ok(mock.calls.some(({ arguments: [, number] }) => number === 1));
+  assert.deepEqual(await isCopied(), [false]);
+
+  mock.restore();
+  await office.run(2 * MINUTE_MS);
+  assert.deepEqual(await isCopied(), [true]);
+  assert.deepEqual(await readDays(hall), await readDays(lab));
 });
 
 test("an import that doesn't fit is refused as a whole", async (t) => {
