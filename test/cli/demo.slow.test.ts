@@ -3,7 +3,7 @@ import { existsSync, readFileSync, rmSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import test, { type TestContext } from "node:test";
 import { MINUTE_MS } from "#base/time/time";
-import { meetingAt, placesAt } from "#demo/habits";
+import { placesAt } from "#demo/habits";
 import { OfficeDay } from "#demo/office-day";
 import { DEMO_ADMINISTRATOR } from "#demo/schemas";
 import type { NewSessionDocument } from "#office/access/schemas";
@@ -135,12 +135,13 @@ test("the demo starts with people, history, hosts and a discovered device to add
     assert.deepEqual([floors.length, findings.length], [2, 3]);
   }
 
-  await until("the calendar and the door counter follow the week", async () => {
+  await until("the calendar is read, and the door counter follows the week", async () => {
     const [bookings] = await get<BookingsDocument[]>("/v1/bookings");
     const { readings } = await meetingRoom();
     const inside = placesAt(new Date()).filter((place) => place === "meeting-room").length;
-    const expected = meetingAt(new Date()) ? ["booked", "nobody-came"] : ["not-booked"];
-    return expected.includes(bookings?.now ?? "") && (readings.count?.value ?? 0) === inside;
+    // The only room that can be booked is kept free at the start, so that it can be taken.
+    const isFree = bookings?.now === "not-booked" && bookings.bookings.length > 0;
+    return isFree && (readings.count?.value ?? 0) === inside;
   });
 
   const session = await fetch(new URL("/v1/sessions", office.dashboard), {
