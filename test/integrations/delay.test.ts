@@ -160,6 +160,26 @@ test("an acknowledgement ends at the next reminder, and shortens no silence", as
   assert.equal((await acknowledge()).silenced_until, until);
 });
 
+test("an acknowledgement covers a short pause of its leak, but not the next leak", async (context) => {
+  const { pi, after, report } = await startWithDelay(context, ["critical"], "1min");
+  const listAlerts = () => pi.call<AlertDocument[]>("GET /v1/alerts");
+  const leakAgainAfter = async (minutes: number) => {
+    await report(false);
+    await after(minutes);
+    await report(true);
+    return after(2);
+  };
+  await report(true);
+  await after(0.5);
+
+  const [{ id } = assert.fail()] = await listAlerts();
+  await pi.call(`POST /v1/alerts/${encodeURIComponent(id)}/acknowledge`);
+  assert.deepEqual(await leakAgainAfter(0.5), []);
+
+  assert.equal((await leakAgainAfter(6)).length, 1);
+  assert.equal((await listAlerts()).find((alert) => alert.id === id)?.acknowledged, undefined);
+});
+
 test("a delay is stored with a host, so that version 0.9.0 keeps its destination", async (context) => {
   const { pi } = await startWithDelay(context, ["critical"], "1min");
   const row = settingsTable.rows(pi.context.replica).find(({ key }) => key.endsWith(".delay"));

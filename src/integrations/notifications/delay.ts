@@ -3,7 +3,7 @@
 
 import type { Millis } from "#base/time/time";
 import { EPISODES_PER_ALERT_MAX, type Episode } from "#office/alerts/history/episodes";
-import { groupIncidents, type Incident } from "./incidents.ts";
+import { groupIncidents, type Incident } from "#office/alerts/history/incidents";
 
 /**
  * Returns how much of the delay is left for an episode's incident. Zero or less means that the

@@ -16,7 +16,7 @@ export const REPEAT_MS = 4 * HOUR_MS;
 export const acknowledgementPermission = permission(
   silenceTable,
   ({ value }, { kind, role }) =>
-    value?.isAcknowledged === true && kind === "token" && role === "use",
+    value?.acknowledgedMs !== undefined && kind === "token" && role === "use",
 );
 
 /** Whether the caller's rights cover all rooms that an alert affects. */

@@ -72,11 +72,14 @@ export const alertOperations: readonly Operation<Alerts>[] = [
       }
 
       const nowMs = Math.floor(context.use(nodesFeature).time.nowMs());
-      const untilMs = findNextReminderMs(Date.parse(alert.started_at), nowMs);
+      const startMs = Date.parse(alert.started_at);
+      const untilMs = findNextReminderMs(startMs, nowMs);
       // A second tap neither shortens an administrator's silence nor replaces the first person.
       if (alert.silenced_until && Date.parse(alert.silenced_until) >= untilMs) return alert;
 
-      const silence = { alert: id, title: storedTitleOf(alert), untilMs, isAcknowledged: true };
+      // The Pi that recorded the start may have a clock that is ahead of this one.
+      const acknowledgedMs = Math.max(nowMs, startMs);
+      const silence = { alert: id, title: storedTitleOf(alert), untilMs, acknowledgedMs };
       await caller.change([silenceTable.change(shortenAlertId(context, id), silence)]);
       return requireCurrentAlert(alerts, id, caller);
     },

@@ -60,8 +60,8 @@ export const silenceTable = lwwMap({
     title: v.pipe(v.string(), v.maxLength(NAME_BYTES_MAX)),
     untilMs: v.pipe(v.number(), v.minValue(0), v.maxValue(WALL_MS_MAX)),
     note: v.optional(silenceNote),
-    /** Whether its author has said "I'm on it". See `acknowledgements.ts`. */
-    isAcknowledged: v.optional(v.boolean()),
+    /** When its author said "I'm on it", if they did. See `acknowledgements.ts`. */
+    acknowledgedMs: v.optional(v.pipe(v.number(), v.minValue(0), v.maxValue(WALL_MS_MAX))),
   }),
   lists: ["alerts"],
   log: ["title"],

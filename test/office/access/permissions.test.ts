@@ -58,7 +58,7 @@ test("non-administrators can only change the LWW maps that declare a permission"
 test("no visitor can store a silence, and a token only an acknowledgement", async (context) => {
   const pi = await onePi(context);
   const { key, value } = silenceTable.example;
-  const acknowledgement = silenceTable.change(key, { ...value, isAcknowledged: true });
+  const acknowledgement = silenceTable.change(key, { ...value, acknowledgedMs: 1 });
   const user = await pi.createToken({ name: "Ana", role: "use" });
 
   assert.equal(await outcomeOf(pi.change([acknowledgement], { ip: ANA.ip })), 401);

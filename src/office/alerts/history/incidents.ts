@@ -4,7 +4,7 @@
 
 import { rulesOf } from "#base/problems/problem-types";
 import { DAY_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
-import type { Episode } from "#office/alerts/history/episodes";
+import type { Episode } from "./episodes.ts";
 
 /** An alert must be gone for at least this long before its all-clear is sent. */
 export const QUIET_MS_MIN = 90 * SECOND_MS;
