@@ -50,7 +50,7 @@ test("a whole office imports, and importing it again changes nothing", async (co
   const { office, hall, importing, exported } = await newOffice(context);
   await importing(WITH_SECRETS);
   await office.run(5 * SECOND_MS);
-  const emptySections = { comfort_range: {}, heartbeat: {}, measurements: {} };
+  const emptySections = { comfort_range: {}, energy: {}, heartbeat: {}, measurements: {} };
   assert.deepEqual(await exported(hall), { ...WITH_DEFAULTS, ...emptySections });
 
   for (const file of [WITH_SECRETS, EXPORTED, WITH_DEFAULTS]) {
