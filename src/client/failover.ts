@@ -35,7 +35,7 @@ export type FailoverState =
   /** `pauseMs` is the time until the next round. */
   | { readonly state: "lost"; readonly pauseMs: number };
 
-/** What a socket reports. It must not report anything before it has been returned. */
+/** The events of a socket, which must not report any before it has been returned. */
 export interface SocketEvents {
   received(text: string): void;
   closed(): void;

@@ -78,7 +78,7 @@ export interface DemoOptions extends NamedColumns {
 export interface DemoPorts {
   /** The path of `watercooler`, which also runs the nodes. */
   readonly program: string;
-  /** What the user types to start the program, such as "npx watercooler". */
+  /** The command that starts the program, such as "npx watercooler". */
   readonly command: string;
   readonly signal: AbortSignal;
   stdout(text: string): void;

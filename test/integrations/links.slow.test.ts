@@ -23,8 +23,10 @@ test("every type of destination has a delay and a link", {
   const folder = mkdtempSync(join(tmpdir(), "watercooler-links-"));
   context.after(() => rmSync(folder, { recursive: true }));
   const smtp = await smtpServer(context, opensslCertificate(folder, "mail", 1));
-  const [http, broker] = [new HttpSink(), new MqttSink()];
-  const [slack, mattermost] = [await FakeSlack.start(), await FakeMattermost.start()];
+  const http = new HttpSink();
+  const broker = new MqttSink();
+  const slack = await FakeSlack.start();
+  const mattermost = await FakeMattermost.start();
   context.after(() => Promise.all([http, broker, slack, mattermost].map((fake) => fake.stop())));
   const hook = await http.start();
 

@@ -45,7 +45,7 @@ export interface OfficeLists {
   readonly alerts: ReadonlyMap<string, Alert>;
 }
 
-/** What each event passes to its listeners. After a reconnection, every item is reported again. */
+/** The argument of each event. After a reconnection, every item is reported again. */
 export interface OfficeEvents {
   readonly room: Room;
   readonly person: Person;
