@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { card, openView, PHONE, skip, waitForText } from "./chromium.ts";
-import { fakeReport, serveReports } from "./fake-report.ts";
+import { emptied, fakeReport, serveReports } from "./fake-report.ts";
 import { serveKitchen, serveSixRooms } from "./served-office.ts";
 import { browser } from "./shared-browser.ts";
 import { openPage } from "./six-rooms.ts";
@@ -25,7 +25,7 @@ test("the report can be sorted, prints in light colours, and says when it is emp
   const { port } = await serveKitchen(context);
   const { page, problems } = await openPage(browser, context, port, { colorScheme: "dark" });
   const report = fakeReport(6);
-  await serveReports(page, [report, { ...report, office: { ...report.office, data: 0 } }]);
+  await serveReports(page, [report, emptied(report)]);
 
   await openView(page, "Report");
   await page.getByText("It was stuffy in Room 1 for 5 hours").waitFor();
@@ -55,7 +55,7 @@ test("the report of a new office opens on this week", { skip }, async (context) 
   const { port } = await serveKitchen(context);
   const { page } = await openPage(browser, context, port, { colorScheme: "dark" });
   const report = fakeReport(6);
-  await serveReports(page, [{ ...report, office: { ...report.office, data: 0 } }, report]);
+  await serveReports(page, [emptied(report), report]);
   const asked = page.waitForRequest(/period=this-week/);
   await openView(page, "Report");
   await asked;

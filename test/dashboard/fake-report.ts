@@ -74,6 +74,11 @@ export function fakeReport(roomCount: number): ReportDocument {
   };
 }
 
+/** The same report for a period without readings or bookings. */
+export function emptied(report: ReportDocument): ReportDocument {
+  return { ...report, office: { ...report.office, data: 0, booked_h: null } };
+}
+
 /** Answers the page's requests for a report, each with the first of `reports` that is left. */
 export async function serveReports(page: Page, reports: ReportDocument[]): Promise<void> {
   await page.route(/\/v1\/report\?/, (route) =>

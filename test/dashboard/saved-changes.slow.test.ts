@@ -101,6 +101,7 @@ async function changeTargets({ pi, profile, session }: Lab): Promise<void> {
   );
   assert.ok(isNameWhole, "the name beside the button is cut off");
   await raiseAnd(page, `location.href = "about:blank"`);
+  await page.waitForURL("about:blank");
   await waitForTarget(24);
 
   await openCards();
