@@ -39,6 +39,7 @@ ${LIST.join("\n")}
                     measures how soon all values are fresh
   --nodes 30        the number of nodes in "real-nodes"; each needs about 120 MiB of memory
   --rounds 3        how often "real-nodes" repeats the partition and the loss of 80 % of the nodes
+  --only PATTERN    "operations" only times the rows that match this regular expression
   --profile FOLDER  after each measurement, writes there where the node's processor time goes
   --beside FOLDER   runs each section in that other checkout too, at the same moment, and prints
                     the ratios. Use it to check that a change has made nothing slower.
@@ -81,6 +82,7 @@ function readArguments() {
         share: { type: "string", default: "20" },
         nodes: { type: "string", default: "30" },
         rounds: { type: "string", default: "3" },
+        only: { type: "string", default: "" },
         profile: { type: "string" },
         beside: { type: "string" },
         "before-step": { type: "string" },
@@ -112,6 +114,7 @@ const options: Options = {
   share: Number(values.share),
   nodes: Number(values.nodes),
   rounds: Number(values.rounds),
+  only: values.only,
   profile: pathOf(values.profile),
   beforeStep: pathOf(values["before-step"]),
 };
@@ -221,6 +224,11 @@ async function measure(sections: readonly string[]): Promise<void> {
     if (other !== undefined && SECTIONS[name]?.takesTurns) {
       await measureHere(name, options.beforeStep);
       await run(name, "measure", { ...options, program: other.program });
+      continue;
+    }
+
+    if (other !== undefined && SECTIONS[name]?.startsBoth) {
+      await run(name, "measure", { ...options, otherProgram: other.program });
       continue;
     }
 

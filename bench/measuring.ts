@@ -1,8 +1,9 @@
 // Clocks, and the figures that Linux keeps of a process.
-import { execFile } from "node:child_process";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { readdirSync, readFileSync } from "node:fs";
+import { text as readText } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
-import { promisify } from "node:util";
 
 /** Enough for a busy machine. */
 const WAIT_MS_MAX = 240_000;
@@ -79,11 +80,23 @@ export function processorMs({ pid }: Running): number {
   return sum(readdirSync(`/proc/${pid}/task`).map(threadNs)) / 1e6;
 }
 
-/** Runs Node.js with these arguments, and returns its processor time in ms. */
-export async function measureNode(...args: string[]): Promise<number> {
+/** Runs Node.js with these arguments, and returns its processor time, output and exit code. */
+export async function runNode(...args: string[]) {
   const script = 'LC_ALL=C; TIMEFORMAT="%3U %3S"; time "$0" "$@" 2>&1';
-  const { stderr } = await promisify(execFile)("bash", ["-c", script, process.execPath, ...args]);
-  return 1_000 * sum(stderr.split(" ").map(Number));
+  const child = spawn("bash", ["-c", script, process.execPath, ...args]);
+  const [output, times, [code]] = await Promise.all([
+    readText(child.stdout),
+    readText(child.stderr),
+    once(child, "close"),
+  ]);
+  return { usedMs: 1_000 * sum(times.split(" ").map(Number)), output, code: Number(code) };
+}
+
+/** Returns the processor time of Node.js with these arguments, in ms. Throws if it fails. */
+export async function measureNode(...args: string[]): Promise<number> {
+  const { usedMs, output, code } = await runNode(...args);
+  if (code !== 0) throw new Error(`"node ${args.join(" ")}" has failed: ${output}`);
+  return usedMs;
 }
 
 /** Measures how much of a core a process uses, in percent. */

@@ -174,8 +174,9 @@ export function markdown(results: Results): string {
   for (const title of new Set(cells.map(({ table }) => table))) {
     parts.push(`## ${title}`, comparison(cells.filter(({ table }) => table === title)));
   }
-  if (results.beside !== undefined) {
-    parts.push(`## Compared with ${results.beside.name}`, ratioTable(results, results.beside));
+  const { beside } = results;
+  if (beside !== undefined && beside.goals.length + beside.cells.length > 0) {
+    parts.push(`## Compared with ${beside.name}`, ratioTable(results, beside));
   }
   const failed = problems.map(({ section, problem }) => [section, problem.replace(/\s+/g, " ")]);
   if (failed.length > 0) parts.push("## Not measured", table([["section", "why"], ...failed]));

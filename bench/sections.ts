@@ -17,6 +17,10 @@ export interface Options {
   readonly rounds: number;
   /** The program of another checkout, to measure instead of this one's. See `takesTurns`. */
   readonly program?: string;
+  /** The program of another checkout, to measure as well as this one's. See `startsBoth`. */
+  readonly otherProgram?: string;
+  /** The section "operations" only times the rows whose names match this regular expression. */
+  readonly only: string;
   /** The folder for profiles. Without it, none is taken. */
   readonly profile: string | undefined;
   /** A program to wait for before each step. See `steps.ts`. */
@@ -34,6 +38,8 @@ interface Section {
    * second time with the other checkout's program.
    */
   readonly takesTurns?: true;
+  /** With `--beside`, the section starts the other checkout's program too, and compares the two. */
+  readonly startsBoth?: true;
   load(): Promise<{
     /** Downloads what it needs. Throws with advice if it can't. */
     install?(): unknown;
@@ -76,6 +82,12 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
     about: "4 Pis agree; a report, requests and the page with 60 rooms; needs Chromium",
     minutes: 1,
     load: () => import("./office/budgets.ts"),
+  },
+  operations: {
+    about: "every operation, MCP tool and main command, in a usual and a large office",
+    minutes: 10,
+    startsBoth: true,
+    load: () => import("./operations/main.ts"),
   },
   history: {
     about: "8 Pis with a year of 60 rooms: charts, an export, a restart, a new and a lost Pi",

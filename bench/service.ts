@@ -18,7 +18,7 @@ export class Pi extends NodeProcess {
 
   constructor(
     plan: NodePlan,
-    private readonly program = PROGRAM,
+    readonly program = PROGRAM,
   ) {
     super(plan);
   }
