@@ -85,7 +85,7 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
   },
   operations: {
     about: "every operation, MCP tool and main command, in a usual and a large office",
-    minutes: 10,
+    minutes: 15,
     startsBoth: true,
     load: () => import("./operations/main.ts"),
   },

@@ -33,6 +33,15 @@ function figuresOf({ usual, large, otherUsual, otherLarge }: Row) {
   };
 }
 
+/** Whether an operation is noticeably slower than in the other checkout, in either office. */
+export function isSlower(row: Row): boolean {
+  const { usualMs, largeMs, usualRatio, largeRatio } = figuresOf(row);
+  return (
+    (usualMs >= NOTICEABLE_MS && usualRatio > RATIO_MAX) ||
+    (largeMs >= NOTICEABLE_MS && largeRatio > RATIO_MAX)
+  );
+}
+
 export function describeRow(row: Row): string {
   const { usualMs, largeMs, usualRatio, largeRatio } = figuresOf(row);
   const refusal = row.usual?.refusal ?? row.large?.refusal;
@@ -45,7 +54,7 @@ export function describeRow(row: Row): string {
 
 export function reportFindings(rows: readonly Row[]): void {
   const timed = rows
-    .map((row) => ({ name: row.name, ...figuresOf(row) }))
+    .map((row) => ({ name: row.name, row, ...figuresOf(row) }))
     .filter(({ largeMs }) => Number.isFinite(largeMs))
     .toSorted((left, right) => right.largeMs - left.largeMs);
   const noticeable = timed.filter(({ largeMs }) => largeMs >= NOTICEABLE_MS);
@@ -55,8 +64,8 @@ export function reportFindings(rows: readonly Row[]): void {
     "Operations that grow faster than their answer": noticeable.filter(
       ({ usualMs, largeMs, answerGrowth }) => largeMs / usualMs > GROWTH_MAX * answerGrowth,
     ),
-    "Operations that are slower than in the other checkout": noticeable.filter(
-      ({ usualRatio, largeRatio }) => usualRatio > RATIO_MAX || largeRatio > RATIO_MAX,
+    "Operations that are slower than in the other checkout": timed.filter(({ row }) =>
+      isSlower(row),
     ),
   };
   for (const [title, listed] of Object.entries(tables)) {

@@ -5,14 +5,17 @@ import { openDashboard } from "../devices/typical-use.ts";
 import { exactProcessorMs, median, nowMs } from "../measuring.ts";
 import { progress } from "../report.ts";
 import type { Options } from "../sections.ts";
-import { describeRow, type Result, type Row, reportFindings } from "./findings.ts";
+import { describeRow, isSlower, type Result, type Row, reportFindings } from "./findings.ts";
 import { Office } from "./office.ts";
 import { type Answer, listProbes, type Probe } from "./probes.ts";
 import { LEFT_OUT } from "./requests.ts";
 
 const SCALES = [1, 10];
-/** A cheap request is repeated more often, because chance has more influence on its time. */
-const ROUNDS = { min: 3, max: 25, forMs: 1_500 };
+/**
+ * A cheap request is repeated more often, because chance has more influence on its time. If an
+ * operation seems slower than in the other checkout, it is timed again with more rounds.
+ */
+const ROUNDS = { min: 3, max: 25, forMs: 1_000, toConfirm: 7 };
 /** An open dashboard gets the result of a change within this time. */
 const AFTERMATH_MS = 1_200;
 
@@ -39,32 +42,42 @@ export async function measure({ otherProgram, only }: Options): Promise<void> {
     if (probe === firstChange) await Promise.all(offices.map(({ pi }) => openDashboard(pi)));
     await Promise.all(offices.map((office) => office.refresh()));
 
-    const [usual, large, otherUsual, otherLarge] = await timeProbe(probe, offices);
-    const row = { name: probe.name, usual, large, otherUsual, otherLarge };
+    let row = await timeProbe(probe, offices, ROUNDS.min);
+    if (isSlower(row)) row = await timeProbe(probe, offices, ROUNDS.toConfirm);
     rows.push(row);
     progress(describeRow(row));
   }
   reportFindings(rows);
 }
 
-/** Returns each office's median. */
-async function timeProbe(probe: Probe, offices: readonly Office[]): Promise<Result[]> {
+async function timeProbe(probe: Probe, offices: readonly Office[], roundsMin: number) {
   const rounds: Result[][] = [];
   const endMs = nowMs() + ROUNDS.forMs;
-  while (rounds.length < ROUNDS.min || (rounds.length < ROUNDS.max && nowMs() < endMs)) {
+  while (rounds.length < roundsMin || (rounds.length < ROUNDS.max && nowMs() < endMs)) {
     rounds.push(await timeRound(probe, offices));
     if (rounds[0]?.every(({ refusal }) => refusal !== undefined)) break;
   }
 
-  return offices.map((_, at) => {
-    const results = rounds.flatMap((round) => round[at] ?? []);
-    const refusal = results.find((result) => result.refusal !== undefined)?.refusal;
-    return {
-      usedMs: median(results.map(({ usedMs }) => usedMs)),
-      bytes: median(results.map(({ bytes }) => bytes)),
-      refusal,
-    };
-  });
+  const [usual, large, otherUsual, otherLarge] = offices.map((_, at) =>
+    summarise(
+      probe,
+      rounds.flatMap((round) => round[at] ?? []),
+    ),
+  );
+  return { name: probe.name, usual, large, otherUsual, otherLarge } satisfies Row;
+}
+
+/**
+ * The Pi's own timers often run while we wait for the aftermath of a change. They can only add to
+ * its time, so a change gets the lowest time instead of the median.
+ */
+function summarise({ type }: Probe, results: readonly Result[]): Result {
+  const times = results.map(({ usedMs }) => usedMs);
+  return {
+    usedMs: type === "change" ? Math.min(...times) : median(times),
+    bytes: median(results.map(({ bytes }) => bytes)),
+    refusal: results.find(({ refusal }) => refusal !== undefined)?.refusal,
+  };
 }
 
 async function timeRound(probe: Probe, offices: readonly Office[]): Promise<Result[]> {

@@ -4,6 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Method } from "#test/support/change-requests";
 import { writeHistory } from "#test/support/generated-history";
 import { RealOffice } from "#test/support/real-office";
+import { addAnnouncements } from "../devices/typical-use.ts";
 import { corePercent, nowMs, until } from "../measuring.ts";
 import { addPis, type Pi } from "../service.ts";
 
@@ -128,7 +129,9 @@ export class Office {
     await this.pi.setOffice({ measurements: Object.fromEntries(measurements) });
 
     for (const [at, room] of this.rooms.entries()) await this.addRoom(room, at);
-    for (const at of range(USUAL.rules * scale)) {
+    // This adds the first rule too.
+    await addAnnouncements(this.pi);
+    for (const at of range(USUAL.rules * scale).slice(1)) {
       const rule = { kind: "co2", above: 1_000 + at, say: "Please open a window." };
       await this.send("PUT", `/v1/rules/rule-${at}`, { ...rule, room: this.rooms[at] });
     }

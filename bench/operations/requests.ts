@@ -222,6 +222,13 @@ export const REQUESTS: Readonly<Record<string, Prepare>> = {
     return { params: ["spare"] };
   },
 
+  "POST /v1/notifications/{name}/test": () => ({ params: ["facilities"] }),
+  "DELETE /v1/updates/rollout": async ({ pi }) => {
+    // This is refused while another update is under way.
+    await pi.write("POST", "/v1/updates/rollout", { version: "9.0.0" });
+    return {};
+  },
+
   "POST /v1/sessions": withAccount,
   "DELETE /v1/sessions/{id}": onSession,
   "POST /v1/administrators": (_, round) => ({ body: { name: `New ${round}`, password } }),
@@ -258,10 +265,10 @@ export const TOOL_INPUTS: Readonly<Record<string, object>> = {
 
 /** The arguments of the commands that need any. */
 export const COMMAND_ARGUMENTS: Readonly<Record<string, readonly string[]>> = {
-  history: [ROOM],
+  history: [ROOM, "temperature"],
   ask: ["warmest room"],
   query: ["select * from rooms"],
-  send: ["air-3", "temperature=21"],
+  send: ["room-3", "humidity", "45"],
 };
 
 /** What can't be timed in the same way as the rest, with the reason. */
