@@ -22,11 +22,11 @@ export function findBrokerPlace({ replica, self, clock, use }: FeatureContext): 
 }
 
 /** Whether a device is a heater that nothing would stop or regulate if all Pis failed. */
-export function needsCutOff(device: Device | undefined, context: FeatureContext): boolean {
+export function needsCutOff(device: Device | undefined, broker: BrokerPlace): boolean {
   if (device?.role !== "actuator" || device.config.kind !== "heating") return false;
 
   const failSafe = failSafeOf(device.config.platform);
-  return mayKeepHeating(failSafe, device.settings, findBrokerPlace(context));
+  return mayKeepHeating(failSafe, device.settings, broker);
 }
 
 /**
@@ -39,10 +39,11 @@ export function refuseNewUnguardedHeater(
 ): void {
   const { replica } = context;
   const ids = deviceTable.writtenBy(changes).map(({ key }) => key);
-  if (ids.some((id) => needsCutOff(officeDevices(replica).get(id), context))) return;
+  const broker = findBrokerPlace(context);
+  if (ids.some((id) => needsCutOff(officeDevices(replica).get(id), broker))) return;
 
   const after = predictDevices(changes, replica);
-  const heater = ids.map((id) => after.get(id)).find((device) => needsCutOff(device, context));
+  const heater = ids.map((id) => after.get(id)).find((device) => needsCutOff(device, broker));
   if (heater === undefined) return;
   throw new Refused(422, refusal("heater-needs-cut-off", { name: heater.name }));
 }

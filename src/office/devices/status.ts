@@ -19,7 +19,7 @@ import { offlineNodes } from "../nodes/contact.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { nodeName, nodeRoom } from "../nodes/node-views.ts";
 import { offlineProblemIds, problemAt } from "../nodes/problems.ts";
-import { needsCutOff } from "./cut-off.ts";
+import { findBrokerPlace, needsCutOff } from "./cut-off.ts";
 import {
   type Device,
   deviceFault,
@@ -63,9 +63,10 @@ export function deviceDocuments(
   const { replica } = devices.context;
   const states = deviceStates(devices, selected);
   const byDevice = groupBy(readings, ({ sensorKey }) => deviceOfSensor(sensorKey));
+  const broker = findBrokerPlace(devices.context);
   return states.map(({ device, room, server, failure, shownFault, reception }) => {
     const { id, name, role, pi, config, isAdopted } = device;
-    const mayStayOn = needsCutOff(device, devices.context);
+    const mayStayOn = needsCutOff(device, broker);
     const warning = pinWarning(device);
     const where = describeWiring(device);
     const health = failure === undefined ? judgeReadings(device, byDevice.get(id)) : "failing";
