@@ -31,6 +31,9 @@ const SERIES = [
   "room=store&kind=temperature",
   "room=studio&kind=temperature",
   "room=meeting-room&kind=temperature",
+  "room=lab&kind=humidity",
+  "room=store&kind=humidity",
+  "room=meeting-room&kind=booked",
   "device=radiator&kind=temperature",
   "device=shelf&kind=Tank level",
 ];

@@ -11,11 +11,12 @@ import type { Answers } from "./answers.ts";
 const FIELDS: Readonly<Record<string, string>> = {
   administrators: "id name created_at created_by created_on",
   sessions: "id administrator created_at expires_at",
-  tokens: "id name role room expires_at created_at created_by created_on",
+  tokens: "id name role room device expires_at created_at created_by created_on",
   "audit-log": "time kind who key deleted",
   nodes: "id name room",
   devices: "id name platform role room node adopted",
-  rooms: "room name floor bookable readings.temperature.value readings.co2.value window_open",
+  rooms:
+    "room name floor bookable seats hours readings.temperature.value readings.co2.value window_open",
   people: "person hosts",
   network: "mac name",
   thermostats: "room mode target comfort eco setpoint hours time_zone actuators",

@@ -46,6 +46,7 @@ export async function setUp(pi: SavedPi, surroundings: Surroundings): Promise<Se
   await setThermostats(pi);
   await addPeople(pi);
   await addPlan(pi);
+  await addExtras(pi, surroundings);
 
   await pushTemperatures(pi, 0);
   await push(pi, { sensor: "door", kind: "contact", value: false });
@@ -58,6 +59,7 @@ export async function setUp(pi: SavedPi, surroundings: Surroundings): Promise<Se
 export async function measureAgain(pi: SavedPi): Promise<void> {
   await pushTemperatures(pi, 1);
   await addLateReading(pi);
+  await moveSensor(pi);
   await until("the first hour is closed", async () => {
     const path = "/v1/history/segments?room=lab&kind=temperature";
     const segments = await pi.send<SegmentDocument[]>("GET", path);
@@ -211,6 +213,33 @@ async function addPlan(pi: SavedPi): Promise<void> {
   const data = Buffer.from(PLAN).toString("base64");
   await pi.send("POST", "/v1/plan/pictures", { floor: "1", type: "image/svg+xml", data });
   await pi.send("PUT", "/v1/plan/places/lab", { x: 0.25, y: 0.5 });
+}
+
+/** Adds what can be stored since version 0.10.0. */
+async function addExtras(pi: SavedPi, { webhookUrl }: Surroundings): Promise<void> {
+  if (pi.isBefore("0.10.0")) return;
+
+  await pi.send("PATCH", "/v1/rooms/meeting-room", { seats: 6, hours: { friday: "09:00-15:00" } });
+  await pi.send("POST", "/v1/bookings/meeting-room/take", { minutes: 30 });
+  await pi.send("PATCH", "/v1/devices/lab-heater", { watts: 1_500 });
+  await pi.send("PATCH", "/v1/settings", {
+    energy: { price: 0.25, currency: "EUR" },
+    notifications: {
+      second: { to: "webhook", url: webhookUrl, events: ["critical"], delay: "30min" },
+    },
+  });
+
+  await addDevice(pi, "roamer", { platform: "push", name: "Roamer", room: "lab" });
+  await pi.send("POST", "/v1/tokens", { name: "Roamer", role: "push", device: "roamer" });
+  await push(pi, { sensor: "roamer", kind: "humidity", value: 45 });
+}
+
+/** Its earlier readings stay in its former room. */
+async function moveSensor(pi: SavedPi): Promise<void> {
+  if (pi.isBefore("0.10.0")) return;
+
+  await pi.send("PATCH", "/v1/devices/roamer", { room: "store" });
+  await push(pi, { sensor: "roamer", kind: "humidity", value: 55 });
 }
 
 /** Version 0.5.0 kept no past alerts. */

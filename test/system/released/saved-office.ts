@@ -62,5 +62,8 @@ export function copyData(saved: string, data: string): void {
 /** Copies the exported settings to `path`, and enters the secrets that an export leaves out. */
 export function copySettings(saved: string, path: string, webhookUrl: string): void {
   const text = readFileSync(join(saved, SAVED.settings), "utf8");
-  writeFileSync(path, text.replace(/\(set http.*\)/, webhookUrl).replace("(set)", "signing-key"));
+  writeFileSync(
+    path,
+    text.replaceAll(/\(set http.*\)/g, webhookUrl).replace("(set)", "signing-key"),
+  );
 }
