@@ -152,6 +152,9 @@ test("measurements keep their history, rule and senders in an upgrade, and in a 
   };
   const checkRule = async (index: number, level: number) => {
     const hasAlert = async () => /Refill the tank/.test(await pi(index).text("/v1/alerts"));
+    // If two levels fell into the same second, its minimum would hide the higher one.
+    const nextSecondMs = Math.ceil(Date.now() / 1_000) * 1_000;
+    await until("the next second has begun", () => Date.now() >= nextSecondMs);
     await send(0, level);
     await until("the rule fires", hasAlert, STEP_MS_MAX);
     await until("the history has the level", async () => (await readLevels(index)).includes(level));
