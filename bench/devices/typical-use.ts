@@ -47,7 +47,7 @@ export async function openDashboard({ api }: Pi): Promise<void> {
 
 /** Fetches the metrics of every Pi now, and then as often as Prometheus would. */
 export async function startScraping(pis: readonly Pi[]): Promise<void> {
-  const scrapeAll = () => pis.map((pi) => pi.text("/metrics"));
+  const scrapeAll = () => pis.map((pi) => pi.text("/metrics?scope=own"));
   await Promise.all(scrapeAll());
 
   // Later scrapes may fail, because the benchmark restarts Pis and cuts their power.

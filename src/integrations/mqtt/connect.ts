@@ -24,7 +24,8 @@ export function connect(url: string, options: IClientOptions): MqttClient {
   const usesSystemCa = /^(?:mqtts|wss):/i.test(url) && options.ca === undefined;
   const trust = usesSystemCa ? { secureContext: systemAuthorities() } : {};
   const wsOptions = { ...trust, maxPayload: PACKET_BYTES_MAX };
-  const client = connectClient(url, { ...options, ...trust, wsOptions });
+  // The write cache is a buffer for each of 65,536 numbers, which takes about 10 MB.
+  const client = connectClient(url, { ...options, ...trust, wsOptions, writeCache: false });
   // Without this, a lamp's command could wait until an earlier packet has been acknowledged.
   if (client.stream instanceof Socket) client.stream.setNoDelay(true);
 
