@@ -43,6 +43,8 @@ export interface LiveList<T = unknown, Item extends object = object> {
   readonly changesWith?: readonly string[];
   /** Whether a new entry changes this list, even though its table doesn't name the list. */
   isChangedBy?(entry: Entry, context: FeatureContext): boolean;
+  /** Lets an entry that only concerns a few items be handled without reading the whole list. */
+  readonly parts?: ListParts<T, Item>;
   /** Set this if the feature only runs on some Pis. The other Pis omit the list from snapshots. */
   readonly isOptional?: true;
   /**
@@ -55,6 +57,18 @@ export interface LiveList<T = unknown, Item extends object = object> {
    * define this method, and that is the list of rooms.
    */
   canWait?(before: Item, after: Item, isSame: (left: unknown, right: unknown) => boolean): boolean;
+}
+
+/**
+ * Reads single items of a live list, which never removes an item. The list must only depend on the
+ * tables that name it, so it can't have `changesWith` or `isChangedBy`.
+ */
+interface ListParts<T, Item extends object> {
+  /** Returns the keys of the only items that an entry can change, or none if that is unknown. */
+  keysOf(entry: Entry, context: FeatureContext): readonly string[];
+  read(feature: T, keys: ReadonlySet<string>): readonly Item[];
+  /** The whole list is read if this returns another object than at the last reading. */
+  basisOf(context: FeatureContext): object;
 }
 
 /**

@@ -17,8 +17,9 @@ import type { ReadingView, RoomView } from "#office/rooms/views";
 export function readingViews(replica: Replica, context: ReadingsContext): readonly ReadingView[] {
   const { self, nowMs, arrivals } = context;
   const folds = doorFolds(replica, nowMs);
-  const all = namedNodes(replica, self, nowMs, arrivals)
-    .flatMap((node) => sampleRows(node.node).map((held) => ({ node, held })))
+  const nodes = namedNodes(replica, self, nowMs, arrivals);
+  const all = nodes
+    .flatMap((node) => sampleRows(node.node).map((held) => ({ node, held, nodes })))
     .flatMap((source) =>
       samplesIn(source.held.entry).map((stored) => sampleView(replica, source, stored, context)),
     )

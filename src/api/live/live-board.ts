@@ -64,10 +64,14 @@ class DocumentList {
   private readonly gone = new Map<string, Pick<Item, "source" | "version">>();
   /** Fields such as `uptime_s`, which change constantly and so don't count as a change. */
   private readonly ignoredFields: ReadonlySet<string>;
+  /** The keys of the items that may have changed since the list was last read. */
+  private outdated: Set<string> | "all" = "all";
+  /** The result of the list's `basisOf` when it was last read. */
+  private basis: object | undefined;
 
   constructor(
     readonly list: LiveList,
-    private readonly read: () => readonly object[],
+    private readonly feature: unknown,
     private readonly context: FeatureContext,
   ) {
     this.ignoredFields = new Set(list.ignoredFields);
@@ -77,11 +81,41 @@ class DocumentList {
     return this.items.size;
   }
 
-  /** Reads the list again. Returns whether something has to be sent. */
-  update({ version, nowMs, mode }: Comparison): boolean {
+  /** Notes which items these entries can have changed. Without any entry, all of them can have. */
+  markOutdated(entries: NewEntries = []): void {
+    const { outdated, context } = this;
+    const { name, parts } = this.list;
+    if (outdated === "all") return;
+
+    const keys = entries
+      .filter(({ key }) => context.mesh.tables.of(key)?.lists.includes(name))
+      .map((entry) => parts?.keysOf(entry, context) ?? []);
+    if (keys.length === 0 || keys.some(({ length }) => length === 0)) this.outdated = "all";
+    else for (const key of keys.flat()) outdated.add(key);
+  }
+
+  /** Reads the outdated items again. Returns whether something has to be sent. */
+  update(comparison: Comparison): boolean {
+    const { outdated, basis } = this;
+    const { parts } = this.list;
+    this.outdated = parts === undefined ? "all" : new Set();
+    this.basis = parts?.basisOf(this.context);
+    if (parts !== undefined && outdated !== "all" && basis === this.basis)
+      return this.store(parts.read(this.feature, outdated), comparison);
+
+    const sources = this.read();
+    const hasChanged = this.store(sources, comparison);
+    return this.removeMissing(sources, comparison) || hasChanged;
+  }
+
+  private read(): readonly object[] {
+    return this.list.read(this.feature, this.context);
+  }
+
+  /** Stores these items. Returns whether any of them has changed. */
+  private store(sources: readonly object[], { version, nowMs, mode }: Comparison): boolean {
     // A list without `keyOf` has a single item, which is stored under the empty key.
     const { keyOf = () => "", ageS, canWait } = this.list;
-    const sources = this.read();
 
     let changed = false;
     for (const source of sources) {
@@ -104,10 +138,16 @@ class DocumentList {
       this.gone.delete(key);
       changed = true;
     }
+    return changed;
+  }
 
-    // Every current item is now stored, so equal sizes mean that nothing was removed.
-    if (this.items.size === sources.length) return changed;
+  /** Removes the items that aren't among these. Returns whether there were any. */
+  private removeMissing(sources: readonly object[], { version }: Comparison): boolean {
+    // Every current item is already stored, so equal sizes mean that nothing was removed.
+    if (this.items.size === sources.length) return false;
 
+    const { keyOf = () => "" } = this.list;
+    let changed = false;
     const present = new Set(sources.map(keyOf));
     for (const [key, { source }] of this.items) {
       if (present.has(key)) continue;
@@ -192,23 +232,30 @@ export class LiveBoard {
 
   constructor(private readonly context: FeatureContext) {
     this.lists = [...context.features].flatMap(([{ live = [] }, feature]) =>
-      live.map((list) => new DocumentList(list, () => list.read(feature, context), context)),
+      live.map((list) => new DocumentList(list, feature, context)),
     );
     this.names = new Set(this.lists.map(({ list }) => list.name));
     this.costly = this.lists.filter(({ list }) => list.isCostly).map(({ list }) => list.name);
     this.selectableList = this.lists.find(({ list }) => list.canWait !== undefined);
   }
 
-  /** Returns the lists to read again after new entries, whose tables have named these lists. */
-  findAffected(names: ReadonlySet<string>, entries: NewEntries = []): readonly string[] {
+  /** Notes new entries, whose tables have named these lists. Returns the lists to read again. */
+  markAffected(names: ReadonlySet<string>, entries: NewEntries = []): readonly string[] {
     const isAffected = ({ name, changesWith = [], isChangedBy }: LiveList) =>
       names.has(name) ||
       changesWith.some((other) => names.has(other)) ||
       (isChangedBy !== undefined && entries.some((entry) => isChangedBy(entry, this.context)));
-    return this.lists.filter(({ list }) => isAffected(list)).map(({ list }) => list.name);
+    const affected = this.lists.filter(({ list }) => isAffected(list));
+    for (const documents of affected) documents.markOutdated(entries);
+    return affected.map(({ list }) => list.name);
   }
 
-  /** Reads these lists again. Returns whether something changed. */
+  /** Makes the next `refresh` of each list read all of its items. */
+  markAllOutdated(): void {
+    for (const documents of this.lists) documents.markOutdated();
+  }
+
+  /** Reads the outdated items of these lists again. Returns whether something changed. */
   refresh(names: ReadonlySet<string>, nowMs: Millis, mode: ComparisonMode = "content"): boolean {
     const comparison: Comparison = { version: this.version + 1, nowMs, mode };
     const due = this.lists.filter(({ list }) => names.has(list.name));

@@ -37,8 +37,8 @@ export const LIVE_SOCKETS_MAX = 250;
  */
 const SNAPSHOT_SHARED_MS = SECOND_MS;
 /**
- * The first change is sent at once, later ones together after this pause. Three updates a second
- * still look immediate. In an office of 200 Pis, they cost a third of what ten would.
+ * The first urgent change is sent at once, later ones together after this pause. Three updates a
+ * second still look immediate. In an office of 200 Pis, they cost a third of what ten would.
  */
 export const COALESCE_MS = 300;
 /**
@@ -122,6 +122,11 @@ export class Live {
   /** The highest urgency of the changes in `dirty`. */
   private urgency: Urgency = "routine";
   private flushedMs: Millis = Number.NEGATIVE_INFINITY;
+  /**
+   * When the oldest change in `dirty` arrived. The wait for routine changes starts then, because all
+   * Pis write their wireless readings within one second, and a room should be computed once for them.
+   */
+  private changedMs: Millis = Number.NEGATIVE_INFINITY;
   /** The costly lists that are dirty, but whose reading has been postponed. */
   private readonly postponed = new Map<string, ComparisonMode>();
   /** When the postponed lists were last released for reading. */
@@ -138,10 +143,11 @@ export class Live {
       if (urgency === "urgent") this.snapshots.clear();
       if (this.readers.size === 0) return;
 
-      const affected = this.board.findAffected(lists, entries);
+      const affected = this.board.markAffected(lists, entries);
       if (lists.has("access")) this.closeInvalid();
       if (affected.length === 0) return;
 
+      if (this.dirty.size === 0) this.changedMs = this.clock.monotonicMs();
       // With "content", an item is only sent if it differs. Don't overwrite the mode from `poll`.
       for (const list of affected) this.dirty.set(list, this.dirty.get(list) ?? "content");
       if (urgency === "urgent") this.hurry();
@@ -231,6 +237,7 @@ export class Live {
     if (isCurrent && nowMs - last.takenMs < SNAPSHOT_SHARED_MS) return last;
 
     this.dirty.clear();
+    board.markAllOutdated();
     // The following flush sends these changes to the other readers.
     if (board.refresh(board.names, nowMs)) this.flushSoon();
 
@@ -263,7 +270,8 @@ export class Live {
       ROUTINE_MS_MAX,
       (this.board.selectableList?.size ?? 0) * ROUTINE_MS_PER_ITEM,
     );
-    const atMs = Math.max(this.restUntilMs, this.flushedMs + (isRoutine ? routineMs : 0));
+    const collectedMs = Math.max(this.flushedMs, this.changedMs) + routineMs;
+    const atMs = Math.max(this.restUntilMs, isRoutine ? collectedMs : this.flushedMs);
     const waitMs = atMs - this.clock.monotonicMs();
     const delayMs = Math.min(POLL_MS, Math.max(0, waitMs));
     this.flushTimer = setTimeout(() => this.flush(), delayMs);
@@ -332,6 +340,7 @@ export class Live {
     const nowMs = this.clock.monotonicMs();
     for (const reader of this.readers) ping(reader, nowMs);
     this.closeInvalid();
+    this.board.markAllOutdated();
     // With "ages", an unchanged value is also sent if it has been confirmed again.
     for (const list of this.board.names) this.dirty.set(list, "ages");
     this.flushSoon();

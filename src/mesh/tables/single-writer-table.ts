@@ -159,6 +159,16 @@ export class SingleWriterTable<K, V> extends KeyedTable<K> implements Table {
     return [...(state?.keys.of(this.name) ?? [])].flatMap((key) => state?.held.get(key) ?? []);
   }
 
+  /** Returns the keys of one Pi's rows without decoding their values, which may be invalid. */
+  keysIn(state: OriginState | undefined): K[] {
+    const keys: K[] = [];
+    for (const { entry } of this.entriesIn(state)) {
+      const key = entry.value && this.keyOf(entry.key);
+      if (key !== undefined) keys.push(key);
+    }
+    return keys;
+  }
+
   /** Returns the rows of all Pis, in no particular order. */
   rows(replica: Replica): HeardRow<K, V>[] {
     return [...replica.origins()].flatMap((state) => this.rowsIn(state));

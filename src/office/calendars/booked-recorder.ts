@@ -37,7 +37,7 @@ export class BookedRecorder implements Service {
     const { replica, self, use } = context;
     const sensors = new Map(this.assignedRooms().map((room) => [PREFIX + room, room]));
 
-    for (const { key } of sampleTable.rowsIn(replica.state(self))) {
+    for (const key of sampleTable.keysIn(replica.state(self))) {
       if (key.startsWith(PREFIX) && !sensors.has(key)) sampleTable.delete(context, key);
     }
 

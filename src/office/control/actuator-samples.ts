@@ -94,7 +94,7 @@ export class ActuatorSamples {
   /** Deletes the readings of the jobs that the actuator no longer has, which no write replaces. */
   private deleteFormerJobs(): void {
     const { context } = this;
-    for (const { key: sensor } of sampleTable.rowsIn(context.replica.state(context.self))) {
+    for (const sensor of sampleTable.keysIn(context.replica.state(context.self))) {
       if (deviceOfSensor(sensor) !== this.opened.id) continue;
 
       const readings = lastReadings(context, sensor);

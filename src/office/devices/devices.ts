@@ -19,6 +19,7 @@ import type { Fault } from "#base/problems/fault";
 import { spoilsValues } from "#base/problems/problem-types";
 import type { Kind } from "#base/readings/kind";
 import { rendezvous } from "#base/rendezvous";
+import { isSameJson } from "#base/settings/values";
 import { ACTUATOR_PLATFORMS, type ActuatorPlatform } from "#firmware-bridge/actuators/catalogue";
 import { type DeviceConfig, parseDevice } from "#firmware-bridge/catalogue";
 import { SENSOR_PLATFORMS } from "#firmware-bridge/sensors/drivers/catalogue";
@@ -92,6 +93,13 @@ export const officeDevices = ofTables(DEVICE_SOURCES, (replica): ReadonlyMap<str
   }
   return devices;
 });
+
+/** Whether these are two versions of a sensor that differ at most in their names. */
+export function isSameSensor(before: Device | undefined, after: Device | undefined): boolean {
+  if (before?.role !== "sensor" || after?.role !== "sensor") return false;
+  if (before.isAdopted !== after.isAdopted || before.pi !== after.pi) return false;
+  return isSameJson({ ...before.settings, name: "" }, { ...after.settings, name: "" });
+}
 
 /** Whether an administrator has ever added a device with this ID, even if it was later deleted. */
 export function wasEverAdopted(replica: Replica, id: string): boolean {

@@ -23,6 +23,7 @@ import {
   DEVICE_SOURCES,
   type Device,
   hearingPis,
+  isSameSensor,
   listeningPis,
   officeDevices,
   reportingPis,
@@ -55,14 +56,18 @@ const assignmentMarker = ofTables(
   () => ({}),
 );
 
+/** With "sensor-names", nothing has changed apart from the names of sensors. */
+type DevicesChange = "sensor-names" | "any";
+
 export class Devices implements Service {
   /** When a device was last edited or the working Pis last changed, on the monotonic clock. */
   changedMs: Millis = -Infinity;
   private hasLeft = false;
-  private readonly listeners: (() => void)[] = [];
+  private readonly listeners: ((change: DevicesChange) => void)[] = [];
   private assigned: readonly Device[] = [];
   /** The data from which `assigned` was computed. */
   private basis: Readonly<Record<string, unknown>> = {};
+  private known: ReadonlyMap<string, Device> = new Map();
   private working: ReadonlySet<NodeId> = new Set();
   private cancelPoll: (() => void) | undefined;
 
@@ -132,7 +137,7 @@ export class Devices implements Service {
   }
 
   /** Calls `listener` whenever `served` or a password may have changed. */
-  onChange(listener: () => void): void {
+  onChange(listener: (change: DevicesChange) => void): void {
     this.listeners.push(listener);
   }
 
@@ -180,12 +185,15 @@ export class Devices implements Service {
 
     const hasChanged = (part: keyof typeof basis) => basis[part] !== this.basis[part];
     // After some changes, the listeners must be told even if this Pi keeps the same devices.
-    const mustNotify = (["devices", "passwords", "working", "hasLeft"] as const).some(hasChanged);
+    const isNewSituation = (["passwords", "working", "hasLeft"] as const).some(hasChanged);
+    const mustNotify = isNewSituation || hasChanged("devices");
     const mayReassign = (["assignments", "offline", "brokerUrl"] as const).some(hasChanged);
     if (!mustNotify && !mayReassign) return;
 
     if (hasChanged("edits") || hasChanged("working")) this.changedMs = clock.monotonicMs();
+    const isRename = !isNewSituation && !mayReassign && hasSameSetup(this.known, devices);
     this.basis = basis;
+    this.known = devices;
     this.working = pis;
 
     const before = this.assigned;
@@ -199,7 +207,9 @@ export class Devices implements Service {
     );
 
     const isUnchanged = isSameList(before, this.assigned, (left, right) => left.id === right.id);
-    if (mustNotify || !isUnchanged) for (const listener of this.listeners) listener();
+    if (!mustNotify && isUnchanged) return;
+
+    for (const listener of this.listeners) listener(isRename ? "sensor-names" : "any");
   }
 
   /** Filters rows by the role of their device. A deleted device counts as a sensor. */
@@ -269,4 +279,11 @@ export class Devices implements Service {
     const roomFault = hasNoRoom ? fault("device-without-room") : undefined;
     return role === "sensor" ? (driverFault ?? roomFault) : (roomFault ?? driverFault);
   }
+}
+
+/** Whether two lists of devices differ at most in the names of sensors. */
+function hasSameSetup(before: ReadonlyMap<string, Device>, after: ReadonlyMap<string, Device>) {
+  const isKept = (device: Device) =>
+    before.get(device.id) === device || isSameSensor(before.get(device.id), device);
+  return before.size === after.size && [...after.values()].every(isKept);
 }

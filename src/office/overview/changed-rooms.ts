@@ -24,14 +24,15 @@ export function urgentlyChangedRooms(
     const { lists, urgency } = context.mesh.tables.changeOf([entry]);
     if (lists.size === 0 || urgency === "routine") continue;
 
-    const changed = roomsOf(context, entry);
+    const changed = roomsOfEntry(entry, context);
     if (changed.length === 0) return "unknown";
     for (const room of changed) rooms.add(room);
   }
   return rooms;
 }
 
-function roomsOf({ replica }: FeatureContext, entry: Entry): readonly string[] {
+/** Returns the rooms of an entry's readings or actuator. Any other entry has none. */
+export function roomsOfEntry(entry: Entry, { replica }: FeatureContext): readonly string[] {
   const devices = officeDevices(replica);
   const actuator = devices.get(actuatorTable.keyOf(entry.key) ?? "");
   if (actuator?.role === "actuator") {

@@ -9,7 +9,9 @@ import type { Feature } from "#feature/feature";
 import { liveList } from "#feature/live-list";
 import { roomsFeature } from "../rooms/feature.ts";
 import { roomDocument, roomSchema } from "../rooms/schemas.ts";
+import { roomsOfTarget } from "../rooms/targets/stored-targets.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
+import { roomsOfEntry } from "./changed-rooms.ts";
 import { deviceOperations } from "./device-operations.ts";
 import { nodeWriteOperations } from "./node-operations.ts";
 import { readingOperations } from "./reading-operations.ts";
@@ -39,6 +41,12 @@ export const overviewFeature: Feature<Overview> = {
       name: "rooms",
       schema: roomSchema,
       read: ({ rooms }: Overview) => rooms.list(),
+      parts: {
+        keysOf: (entry, context) => roomsOfTarget(entry) ?? roomsOfEntry(entry, context),
+        read: ({ rooms }: Overview, keys) => rooms.list(keys),
+        // This changes whenever a sensor's readings appear in a room or leave it.
+        basisOf: ({ use }) => use(roomsFeature).known(),
+      },
       keyOf: ({ room }) => room,
       documentOf: roomDocument,
       // These fields change constantly, so they alone are no reason to send a room again.

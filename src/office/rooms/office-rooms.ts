@@ -176,12 +176,25 @@ export class Rooms implements Service {
     const isShown = ({ node }: ReadingView) => scope === "mesh" || node === this.context.self;
     const rooms = this.list();
     return [
-      ...readingMetrics(this.readings().filter(isShown)),
+      ...readingMetrics(scope === "mesh" ? this.readings() : this.ownReadings()),
       roomMetric(rooms, isShown),
       measurementMetric(officeMeasurements(this.context.replica)),
       targetMetric(rooms.flatMap((room) => room.targets)),
       computationsMetric(this.current.computations),
     ];
+  }
+
+  /** Returns this Pi's latest readings, apart from those that another Pi has replaced. */
+  private ownReadings(): readonly ReadingView[] {
+    const { self } = this.context;
+    const { all } = this.current.index.layout();
+    const sensors = new Set(
+      all.flatMap(({ node, sensor }) => (node.origin === self ? sensor : [])),
+    );
+    const readings = this.current.readings(this.currentInputs(), ({ sensor }) =>
+      sensors.has(sensor),
+    );
+    return readings.filter(({ node }) => node === self);
   }
 
   private viewsOf(rooms: readonly KnownRoom[]): readonly RoomView[] {

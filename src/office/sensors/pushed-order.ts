@@ -77,7 +77,7 @@ export class PushedOrder {
 
     // `pushedPis` maps sensors to the additional Pis that have accepted readings for them.
     if (lostPis.length === 0 && pushedPis(replica).size === 0) return;
-    for (const { key } of sampleTable.rowsIn(replica.state(self))) this.check(key);
+    for (const key of sampleTable.keysIn(replica.state(self))) this.check(key);
   }
 
   /** Compares this Pi's readings of a sensor with those of the other Pis. */

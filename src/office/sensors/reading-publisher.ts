@@ -14,7 +14,6 @@ import type { Service } from "#base/service";
 import { type Millis, SECOND_MS } from "#base/time/time";
 import type { Sensor } from "#firmware-bridge/sensors/sensor";
 import type { NodeContext } from "#mesh/node-context";
-import type { Entry } from "#mesh/protocol/replica/entry";
 import {
   type Device,
   isHeardByRadio,
@@ -140,7 +139,7 @@ export class ReadingPublisher implements Service {
     rooms.clear();
     for (const { id } of devices.served()) rooms.set(id, devices.roomOf(id));
 
-    for (const { key: sensor, entry } of sampleTable.rowsIn(context.replica.state(context.self))) {
+    for (const sensor of sampleTable.keysIn(context.replica.state(context.self))) {
       const id = deviceOfSensor(sensor);
       const room = rooms.get(id);
       if (room === undefined) {
@@ -156,7 +155,7 @@ export class ReadingPublisher implements Service {
           isWirelessSensor(allDevices.get(id)) &&
           (devices.hasLeftOffice ||
             hasLatestLeakState(context, sensor) ||
-            isStillOpen(context, sensor, entry));
+            isStillOpen(context, sensor));
         if (!isNeeded) sampleTable.delete(context, sensor);
         continue;
       }
@@ -184,7 +183,7 @@ export class ReadingPublisher implements Service {
     this.countedDevices = officeDevices(replica);
     if (before === undefined || before === this.countedDevices) return;
 
-    for (const { key: sensor } of sampleTable.rowsIn(replica.state(self))) {
+    for (const sensor of sampleTable.keysIn(replica.state(self))) {
       const setting = before.get(deviceOfSensor(sensor))?.counts_for_room;
       if (setting === undefined) continue;
 
@@ -269,8 +268,11 @@ function canWait({ platform }: Sensor, { kind, everyMs }: Reading): boolean {
   return platform !== "push" && isSlowKind(kind) && everyMs > 0;
 }
 
-/** Whether an entry says that a window or door is open, and no Pi has seen it close since. */
-function isStillOpen({ replica }: NodeContext, sensor: string, entry: Entry): boolean {
+/** Whether this Pi has written that a window or door is open, and no Pi has seen it close since. */
+function isStillOpen({ replica, self }: NodeContext, sensor: string): boolean {
+  const entry = sampleTable.row(replica, self, sensor)?.entry;
+  if (entry === undefined) return false;
+
   const laterReadings = [...replica.origins()].flatMap(({ origin }) => {
     const other = sampleTable.row(replica, origin, sensor)?.entry;
     return other && other.stamp.wallMs > entry.stamp.wallMs ? readingsIn(other) : [];

@@ -11,6 +11,8 @@
 
 import type { Feature } from "#feature/feature";
 import { liveList } from "#feature/live-list";
+import { equipmentByRoom, roomsOfActuatorRow } from "../rooms/targets/equipment.ts";
+import { roomsOfTarget } from "../rooms/targets/stored-targets.ts";
 import { checkComfortChanges } from "./comfort-changes.ts";
 import { checkThermostatChanges, thermostatOperations } from "./operations.ts";
 import { THERMOSTAT_REFERENCES } from "./references.ts";
@@ -29,6 +31,11 @@ export const thermostatsFeature: Feature<Thermostats> = {
       name: "thermostats",
       schema: schemas.thermostatSchema,
       read: (thermostats: Thermostats) => thermostats.all(),
+      parts: {
+        keysOf: (entry, { replica }) => roomsOfTarget(entry) ?? roomsOfActuatorRow(replica, entry),
+        read: (thermostats: Thermostats, keys) => thermostats.only(keys),
+        basisOf: ({ replica }) => equipmentByRoom(replica),
+      },
       keyOf: ({ room }) => room,
     }),
   ],

@@ -75,8 +75,13 @@ export class Thermostats {
   }
 
   all(): readonly ThermostatDocument[] {
+    return this.only(equipmentByRoom(this.context.replica).keys());
+  }
+
+  /** Returns the thermostats of those of these rooms that have one, sorted by room. */
+  only(keys: Iterable<string>): readonly ThermostatDocument[] {
     const equipped = equipmentByRoom(this.context.replica);
-    const rooms = this.context.use(roomsFeature).only(equipped.keys());
+    const rooms = this.context.use(roomsFeature).only(keys);
     return rooms.flatMap((room) => {
       const equipment = equipped.get(room.room);
       return equipment ? this.documentOf(room, equipment) : [];

@@ -22,6 +22,7 @@ import {
   isDeletedDevice,
   isInNetwork,
   isPushed,
+  isSameSensor,
   mayReport,
   officeDevices,
   sensorCounts,
@@ -36,6 +37,7 @@ import {
   sampleRows,
   writtenAt,
 } from "../../devices/stored-readings.ts";
+import { deviceTable } from "../../devices/tables.ts";
 import { nodesFeature } from "../../nodes/feature.ts";
 import { JOBS } from "../../rooms/targets/equipment.ts";
 import { isFormerJob } from "../../rooms/targets/job-series.ts";
@@ -74,6 +76,8 @@ export class SeriesWatcher {
   private seen: ReadonlyMap<string, Sighting> = new Map();
   /** A description of the series in each of this Pi's entries, by the entry's key. */
   private readonly contents = new Map<string, string>();
+  /** The office's devices at the last check. */
+  private devices: ReadonlyMap<string, Device> = new Map();
   /** The monotonic time of the last check. */
   private checkedMs: Millis | undefined;
 
@@ -106,6 +110,7 @@ export class SeriesWatcher {
 
     const isFirst = this.checkedMs === undefined;
     this.checkedMs = clock.monotonicMs();
+    this.devices = officeDevices(this.context.replica);
     if (isFirst) this.noteMisplaced();
 
     const present = this.findSeries();
@@ -163,7 +168,7 @@ export class SeriesWatcher {
   /** Most entries only bring new values, and a Pi can have too many series to check them each time. */
   private mayChangeSeries(entry: Entry): boolean {
     if (entry.origin !== this.context.self || !hasReadings(entry.key))
-      return DEVICE_SOURCES.some((table) => table.has(entry.key));
+      return DEVICE_SOURCES.some((table) => table.has(entry.key)) && !this.isRename(entry);
 
     const content = readingsIn(entry)
       .map(({ key, room, settingsHash, restored }) => `${key} ${room} ${settingsHash} ${restored}`)
@@ -174,6 +179,11 @@ export class SeriesWatcher {
     if (content === "") this.contents.delete(entry.key);
     else this.contents.set(entry.key, content);
     return true;
+  }
+
+  private isRename({ key }: Entry): boolean {
+    const id = deviceTable.keyOf(key) ?? "";
+    return isSameSensor(this.devices.get(id), officeDevices(this.context.replica).get(id));
   }
 
   private findSeries(): ReadonlyMap<string, Sighting> {

@@ -4,9 +4,11 @@
 
 import type { ThermostatMode } from "#config/shared/thermostat-modes";
 import { isAirConditioner } from "#firmware-bridge/actuators/catalogue";
+import type { Entry } from "#mesh/protocol/replica/entry";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { ofTables } from "#mesh/tables/cached";
 import { FALLBACK_WALL_MS } from "#mesh/tables/lww-map";
+import { actuatorTable } from "../../devices/actuators/tables.ts";
 import {
   type ActuatorDevice,
   DEVICE_SOURCES,
@@ -28,6 +30,12 @@ export const JOBS = ["heating", "cooling"] as const;
 /** Returns the rooms that an actuator serves: those in `for_rooms`, or otherwise its own room. */
 export function roomsOf(replica: Replica, { config, room, pi }: ActuatorDevice): readonly string[] {
   return config.for_rooms ?? [room ?? nodeRoom(replica, pi)];
+}
+
+/** Returns the rooms of the actuator whose state an entry holds. Any other entry has none. */
+export function roomsOfActuatorRow(replica: Replica, { key }: Entry): readonly string[] {
+  const device = officeDevices(replica).get(actuatorTable.keyOf(key) ?? "");
+  return device?.role === "actuator" ? roomsOf(replica, device) : [];
 }
 
 /**

@@ -4,6 +4,7 @@ import { oncePer } from "#base/once-per";
 import { isBooleanKind, unitOf } from "#base/readings/kind";
 import { isAuthenticated } from "#feature/author";
 import { instant } from "#feature/fields";
+import type { Entry } from "#mesh/protocol/replica/entry";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { ofTables } from "#mesh/tables/cached";
 import { writerOf } from "../../network/owners.ts";
@@ -57,6 +58,12 @@ const viewConverter = ofTables([nodeTable, phoneTable], (replica) =>
     };
   }),
 );
+
+/** Returns the room of an entry that sets or clears a target, and undefined for other entries. */
+export function roomsOfTarget({ key }: Entry): readonly string[] | undefined {
+  const target = targetTable.keyOf(key);
+  return target && [target.room];
+}
 
 /** Returns the temperature target that was last set or cleared, even if it has expired. */
 export function storedTemperature(replica: Replica, room: string): AnyTargetView | undefined {
