@@ -137,7 +137,7 @@ test("a leak and an edit reach their lists without waiting for a poll", async (c
   const affectedBy = async (action: () => unknown) => {
     const affected: string[] = [];
     const stop = pi.context.subscribe((lists, _, entries) => {
-      affected.push(...board.findAffected(lists, entries));
+      affected.push(...board.markAffected(lists, entries));
     });
     await action();
     await Promise.resolve();
@@ -149,5 +149,5 @@ test("a leak and an edit reach their lists without waiting for a poll", async (c
   assert.ok((await affectedBy(() => pi.measure(1, { kind: "leak" }))).includes("alerts"));
   const addToken = () => pi.createToken({ name: "Hall screen", role: "view" });
   assert.ok((await affectedBy(addToken)).includes("edits"));
-  assert.ok(board.findAffected(new Set(["alerts"])).includes("alerts"));
+  assert.ok(board.markAffected(new Set(["alerts"])).includes("alerts"));
 });

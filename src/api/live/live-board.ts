@@ -16,6 +16,7 @@ import type { Millis } from "#base/time/time";
 import { SECOND_MS } from "#base/time/time";
 import { type ChangeListener, type FeatureContext, redactFor } from "#feature/feature";
 import type { LiveList } from "#feature/live-list";
+import type { Entry } from "#mesh/protocol/replica/entry";
 import type { ItemChange, LiveInterest } from "./live-interest.ts";
 
 /** If an item's age drops by no more than this, the cause is rounding, not a new confirmation. */
@@ -24,9 +25,10 @@ const AGE_TOLERANCE_MS = 1_000;
 /**
  * With "content", an item only counts as changed if its content differs. With "ages", it also
  * counts as changed if its age has dropped. The age is the time since the item was last
- * "confirmed", such as the time since a Pi was last heard from.
+ * "confirmed", such as the time since a Pi was last heard from. "affected" works like "content",
+ * but may skip the items that no entry passed to `markAffected` can have changed.
  */
-export type ComparisonMode = "content" | "ages";
+export type ComparisonMode = "affected" | "content" | "ages";
 
 /** The parameters for comparing a list with its previous contents. */
 interface Comparison {
@@ -82,7 +84,7 @@ class DocumentList {
   }
 
   /** Notes which items these entries can have changed. Without any entry, all of them can have. */
-  markOutdated(entries: NewEntries = []): void {
+  markOutdated(entries: readonly Entry[]): void {
     const { outdated, context } = this;
     const { name, parts } = this.list;
     if (outdated === "all") return;
@@ -94,14 +96,14 @@ class DocumentList {
     else for (const key of keys.flat()) outdated.add(key);
   }
 
-  /** Reads the outdated items again. Returns whether something has to be sent. */
+  /** Reads the list again. Returns whether something has to be sent. */
   update(comparison: Comparison): boolean {
     const { outdated, basis } = this;
     const { parts } = this.list;
     this.outdated = parts === undefined ? "all" : new Set();
     this.basis = parts?.basisOf(this.context);
-    if (parts !== undefined && outdated !== "all" && basis === this.basis)
-      return this.store(parts.read(this.feature, outdated), comparison);
+    const isPartial = comparison.mode === "affected" && outdated !== "all" && basis === this.basis;
+    if (parts && isPartial) return this.store(parts.read(this.feature, outdated), comparison);
 
     const sources = this.read();
     const hasChanged = this.store(sources, comparison);
@@ -250,12 +252,7 @@ export class LiveBoard {
     return affected.map(({ list }) => list.name);
   }
 
-  /** Makes the next `refresh` of each list read all of its items. */
-  markAllOutdated(): void {
-    for (const documents of this.lists) documents.markOutdated();
-  }
-
-  /** Reads the outdated items of these lists again. Returns whether something changed. */
+  /** Reads these lists again. Returns whether something changed. */
   refresh(names: ReadonlySet<string>, nowMs: Millis, mode: ComparisonMode = "content"): boolean {
     const comparison: Comparison = { version: this.version + 1, nowMs, mode };
     const due = this.lists.filter(({ list }) => names.has(list.name));

@@ -148,8 +148,8 @@ export class Live {
       if (affected.length === 0) return;
 
       if (this.dirty.size === 0) this.changedMs = this.clock.monotonicMs();
-      // With "content", an item is only sent if it differs. Don't overwrite the mode from `poll`.
-      for (const list of affected) this.dirty.set(list, this.dirty.get(list) ?? "content");
+      // Don't overwrite the mode from `poll`, which reads more.
+      for (const list of affected) this.dirty.set(list, this.dirty.get(list) ?? "affected");
       if (urgency === "urgent") this.hurry();
       this.flushSoon();
     });
@@ -237,7 +237,6 @@ export class Live {
     if (isCurrent && nowMs - last.takenMs < SNAPSHOT_SHARED_MS) return last;
 
     this.dirty.clear();
-    board.markAllOutdated();
     // The following flush sends these changes to the other readers.
     if (board.refresh(board.names, nowMs)) this.flushSoon();
 
@@ -340,7 +339,6 @@ export class Live {
     const nowMs = this.clock.monotonicMs();
     for (const reader of this.readers) ping(reader, nowMs);
     this.closeInvalid();
-    this.board.markAllOutdated();
     // With "ages", an unchanged value is also sent if it has been confirmed again.
     for (const list of this.board.names) this.dirty.set(list, "ages");
     this.flushSoon();
