@@ -58,3 +58,19 @@ test("scrape targets are served as JSON, and scope=own limits metrics to the nod
   assert.deepEqual(await sensors(""), ["climate", "hall"]);
   assertProblem(await ask(port, "/metrics?scope=all"), 400, /"own" or "mesh"/);
 });
+
+test("with scope=own, only the Pi with a sensor's latest reading reports it", async (context) => {
+  const { port, pi } = await serve(context);
+  const hall = await pi.office.add("hall-pi", "hall");
+  await pi.addDevices({ sensors: [{ platform: "push", name: "desk", id: "desk" }] });
+  await pi.office.run(15_000);
+
+  const isReportedAfterPushTo = async (receiver: typeof pi, temperature: number) => {
+    await receiver.call("POST /v1/readings", { sensor: "desk", temperature });
+    await pi.office.run(1_000);
+    const { text } = await ask(port, "/metrics?scope=own");
+    return /^watercooler_reading\{.*device="desk"/m.test(text);
+  };
+  assert.equal(await isReportedAfterPushTo(pi, 20), true);
+  assert.equal(await isReportedAfterPushTo(hall, 21), false);
+});
