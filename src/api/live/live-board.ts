@@ -16,7 +16,6 @@ import type { Millis } from "#base/time/time";
 import { SECOND_MS } from "#base/time/time";
 import { type ChangeListener, type FeatureContext, redactFor } from "#feature/feature";
 import type { LiveList } from "#feature/live-list";
-import type { Entry } from "#mesh/protocol/replica/entry";
 import type { ItemChange, LiveInterest } from "./live-interest.ts";
 
 /** If an item's age drops by no more than this, the cause is rounding, not a new confirmation. */
@@ -84,7 +83,7 @@ class DocumentList {
   }
 
   /** Notes which items these entries can have changed. Without any entry, all of them can have. */
-  markOutdated(entries: readonly Entry[]): void {
+  markOutdated(entries: NonNullable<NewEntries>): void {
     const { outdated, context } = this;
     const { name, parts } = this.list;
     if (outdated === "all") return;
