@@ -15,12 +15,13 @@ export interface Named {
 
 /** Returns the item with this ID, or else those with this name, or else those with this label. */
 export function matchNamed<T extends Named>(items: readonly T[], text: string): readonly T[] {
-  const matches = [
-    items.filter(({ id }) => id === text),
-    items.filter(({ name }) => isCalled(name, text)),
-    items.filter(({ labels }) => labels?.some((label) => isCalled(label, text))),
-  ];
-  return matches.find((found) => found.length > 0) ?? [];
+  const byId = items.filter(({ id }) => id === text);
+  if (byId.length > 0) return byId;
+
+  const byName = items.filter(({ name }) => isCalled(name, text));
+  if (byName.length > 0) return byName;
+
+  return items.filter(({ labels }) => labels?.some((label) => isCalled(label, text)));
 }
 
 /**

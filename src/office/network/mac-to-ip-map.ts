@@ -50,10 +50,14 @@ interface StateDecision extends Pick<HostView, "state" | "reason"> {
   readonly reports: readonly HostReport[];
 }
 
-/** Returns every host that is reported or registered, sorted by MAC address. */
+/**
+ * Returns every host that is reported or registered, sorted by MAC address. With `macs`, it ignores
+ * all other hosts, including their claims to IP addresses (see `withRivals`).
+ */
 export function hostViews(
   context: Pick<NodeContext, "replica" | "self" | "clock">,
   { awayAfterMs, keepMs }: PresenceSpans,
+  macs?: ReadonlySet<string>,
 ): readonly HostView[] {
   const coverage = new Coverage(context);
   const registered = registeredMacs(context.replica);
@@ -65,7 +69,7 @@ export function hostViews(
     registered.has(mac) || coverage.isInContact(by) || seenWallMs >= oldestWallMs;
 
   const decisions = new Map<string, StateDecision>();
-  for (const mac of [...new Set([...byMac.keys(), ...registered])].sort()) {
+  for (const mac of [...(macs ?? new Set([...byMac.keys(), ...registered]))].sort()) {
     const reports = (byMac.get(mac) ?? []).filter(isUnexpired);
     if (reports.length === 0 && !registered.has(mac)) continue;
     decisions.set(mac, decideHostState(reports, coverage, awayAfterMs));
@@ -73,23 +77,6 @@ export function hostViews(
 
   const holdsAddress = resolveIpConflicts(decisions.values(), coverage);
   return [...decisions].map(([mac, decision]) => buildHostView(mac, decision, holdsAddress));
-}
-
-/**
- * Returns only the hosts with these MAC addresses, which is cheaper than `hostViews`. A host that
- * has left may still list an IP address that another host has taken since.
- */
-export function viewsOfHosts(
-  context: Pick<NodeContext, "replica" | "self" | "clock">,
-  macs: Iterable<string>,
-  awayAfterMs: Millis,
-): readonly HostView[] {
-  const coverage = new Coverage(context);
-  const byMac = reportsByMac(context.replica);
-  return [...macs].map((mac) => {
-    const decision = decideHostState(byMac.get(mac) ?? [], coverage, awayAfterMs);
-    return buildHostView(mac, decision, () => true);
-  });
 }
 
 /**

@@ -8,7 +8,7 @@ import type { Network } from "./network.ts";
 /** Counts the office's hosts by state, and the host names that this Pi has rejected. */
 export function networkMetrics(network: Network, counters: Counters): readonly Metric[] {
   const hosts = { here: 0, gone: 0, unknown: 0 };
-  for (const { state } of network.list()) hosts[state] += 1;
+  for (const { state } of network.views()) hosts[state] += 1;
 
   return [
     gauge(

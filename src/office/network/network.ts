@@ -7,15 +7,18 @@ import { instant } from "#feature/fields";
 import type { NodeContext } from "#mesh/node-context";
 import { nodeName } from "../nodes/node-views.ts";
 import { officeWallMs } from "../nodes/office-clock.ts";
+import { type AddressClaim, findClaimants, withRivals } from "./address-claims.ts";
 import { Coverage, membersBySubnet } from "./coverage.ts";
 import { firstSeenOf } from "./first-seen.ts";
-import { type HostView, hostViews, type PresenceSpans, viewsOfHosts } from "./mac-to-ip-map.ts";
+import { type HostView, hostViews, type PresenceSpans } from "./mac-to-ip-map.ts";
 import { deviceNames } from "./names.ts";
 import type { OfficeNetworks } from "./office-networks.ts";
 import { ownersByMac, requestedNames } from "./owners.ts";
+import { reportsByMac } from "./reports.ts";
 import type { HostScan } from "./scan/host-scan.ts";
 import type { HostDocument, SubnetDocument } from "./schemas.ts";
 import { withReportedHosts } from "./sightings/joined-views.ts";
+import type { Reporter } from "./sightings/reporters.ts";
 import type { Sightings } from "./sightings/sightings.ts";
 import { labelTable } from "./tables.ts";
 
@@ -31,10 +34,10 @@ export class Network {
   ) {}
 
   /**
-   * Returns all hosts with their owners and names. Before showing them, pass each through
-   * `hostFor`, which removes the fields that the reader may not see.
+   * Returns all hosts, or those of `views`, with their owners and names. Before showing them, pass
+   * each through `hostFor`, which removes the fields that the reader may not see.
    */
-  list(): readonly HostDocument[] {
+  list(views: readonly HostView[] = this.views()): readonly HostDocument[] {
     const { replica } = this.context;
     const owners = ownersByMac(replica);
     const requested = requestedNames(replica);
@@ -44,7 +47,7 @@ export class Network {
     const routers = new Set(members.map(({ routerMac }) => routerMac));
     const wallMs = officeWallMs(this.context);
 
-    return this.views().map((host) => {
+    return views.map((host) => {
       const { mac, ips, subnet, state, reason, stay, maker } = host;
       const person = owners.get(mac);
       const label = labelTable.get(replica, mac);
@@ -87,10 +90,17 @@ export class Network {
     });
   }
 
+  /** Works like `list` for one host. Returns undefined if the host is unknown. */
+  get(mac: string): HostDocument | undefined {
+    return this.list(this.viewsOf([mac]))[0];
+  }
+
   /** Returns the hosts that raise an alert when they leave the network. */
   watched(): readonly HostDocument[] {
-    const hasAny = labelTable.rows(this.context.replica).some(({ value }) => value.watched);
-    return hasAny ? this.list().filter(({ watched }) => watched) : [];
+    const labels = labelTable.rows(this.context.replica).filter(({ value }) => value.watched);
+    if (labels.length === 0) return [];
+
+    return this.list(this.viewsOf(labels.map(({ key }) => key))).filter(({ watched }) => watched);
   }
 
   /** Returns the subnets that have a Pi, followed by the others in `access.networks`. */
@@ -120,24 +130,46 @@ export class Network {
 
   /** Whether several hosts use a MAC address, so that nobody can register it. */
   isShared(mac: string): boolean {
-    return (
-      this.scan.isShared(mac) || this.views().some((host) => host.mac === mac && host.isShared)
-    );
+    return this.scan.isShared(mac) || this.viewsOf([mac]).some((host) => host.isShared);
+  }
+
+  /**
+   * Returns the hosts as the Pis and reporters see them, without owners and given names, sorted by
+   * MAC address. Use one of the methods below if you only need some hosts.
+   */
+  views(): readonly HostView[] {
+    return withReportedHosts(hostViews(this.context, this.spans()), this.sightings.reporters());
   }
 
   /** Like `views`, but only builds the phones and laptops that are registered to people. */
   ownedViews(): readonly HostView[] {
-    const owners = ownersByMac(this.context.replica);
-    const reporters = this.sightings.reporters().map((reporter) => ({
-      ...reporter,
-      hosts: reporter.hosts.filter(({ mac }) => owners.has(mac)),
-    }));
-    const seenByPis = viewsOfHosts(this.context, owners.keys(), this.spans().awayAfterMs);
-    return withReportedHosts(seenByPis, reporters);
+    return this.viewsOf(ownersByMac(this.context.replica).keys());
   }
 
-  /** Returns the hosts as the Pis and reporters see them, without owners and given names. */
-  views(): readonly HostView[] {
-    return withReportedHosts(hostViews(this.context, this.spans()), this.sightings.reporters());
+  /** Like `views`, but only builds the hosts that have this IP address. */
+  viewsAt(ip: string): readonly HostView[] {
+    const macs = findClaimants(new Set([ip]), this.listClaims(this.sightings.reporters()));
+    return this.viewsOf(macs).filter(({ ips }) => ips.includes(ip));
+  }
+
+  /** Like `views`, but only builds the hosts with these MAC addresses. */
+  viewsOf(macs: Iterable<string>): readonly HostView[] {
+    const wanted = new Set(macs);
+    if (wanted.size === 0) return [];
+
+    const reporters = this.sightings.reporters();
+    const needed = withRivals(wanted, this.listClaims(reporters));
+    const reported = reporters.map((reporter) => ({
+      ...reporter,
+      hosts: reporter.hosts.filter(({ mac }) => needed.has(mac)),
+    }));
+    const views = withReportedHosts(hostViews(this.context, this.spans(), needed), reported);
+    return views.filter(({ mac }) => wanted.has(mac));
+  }
+
+  private listClaims(reporters: readonly Reporter[]): readonly AddressClaim[] {
+    const claims: AddressClaim[] = [];
+    for (const reports of reportsByMac(this.context.replica).values()) claims.push(...reports);
+    return claims.concat(...reporters.map(({ hosts }) => hosts));
   }
 }

@@ -49,14 +49,14 @@ export const networkOperations: readonly Operation<Network>[] = [
 
       const reader = await readerOf(caller);
       const wantedMac = mac && findMac(mac, caller, network);
+      const wantedIp = ip === undefined ? undefined : (parseHostIp(ip) ?? "");
       // `nameKey` ignores case, accents and extra spaces.
       const matchesName = (text = "") => text !== "" && nameKey(text).includes(nameKey(name ?? ""));
       // `hostFor` removes the fields that this caller isn't allowed to see.
       const hosts = network
-        .list()
+        .list(findViews(network, wantedMac, wantedIp))
         .map((host) => hostFor(reader, host))
-        .filter((host) => mac === undefined || host.mac === wantedMac)
-        .filter((host) => ip === undefined || host.ips.includes(parseHostIp(ip) ?? ""));
+        .filter((host) => wantedIp === undefined || host.ips.includes(wantedIp));
       if (name === undefined) return hosts;
 
       // Hosts that only match by the unverified name that they gave themselves come last.
@@ -80,7 +80,7 @@ export const networkOperations: readonly Operation<Network>[] = [
     run: async ({ params, caller }, network) => {
       checkSeesPeople(caller);
 
-      const found = network.list().find(({ mac }) => mac === params.mac);
+      const found = network.get(params.mac);
       if (!found)
         throw new Refused(404, "There is no host with this MAC address. See GET /v1/network.");
       return hostFor(await readerOf(caller), found);
@@ -138,6 +138,12 @@ export const networkOperations: readonly Operation<Network>[] = [
     read: (_, network: Network) => network.subnets(),
   }),
 ];
+
+/** Returns the host with a MAC address, or else those with an IP address, or else all hosts. */
+function findViews(network: Network, mac: string | undefined, ip: string | undefined) {
+  if (mac !== undefined) return network.viewsOf([mac]);
+  return ip === undefined ? network.views() : network.viewsAt(ip);
+}
 
 function resolveParams({ params, caller }: Call<{ mac: string }>, network: Network) {
   return { mac: findMac(params.mac, caller, network) };

@@ -85,7 +85,7 @@ export const peopleOperations: readonly Operation<People>[] = [
     run: async ({ params, caller }, people) => {
       checkSeesPeople(caller);
 
-      const found = people.list().find((listed) => isSamePerson(listed.person, params.person));
+      const found = people.get(params.person);
       if (found === undefined)
         throw new Refused(404, refusal("person-unknown", { name: params.person }));
       return personFor(await readerOf(caller), found);

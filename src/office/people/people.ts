@@ -11,6 +11,7 @@ import type { FeatureContext } from "#feature/feature";
 import { Refused } from "#feature/operation";
 import type { Requester } from "#feature/permission";
 import { VisitorLimits } from "#feature/visitor-limits";
+import type { HostView } from "../network/mac-to-ip-map.ts";
 import type { Network } from "../network/network.ts";
 import { ownersByMac } from "../network/owners.ts";
 import { phoneTable } from "../network/tables.ts";
@@ -18,7 +19,7 @@ import type { Rooms } from "../rooms/office-rooms.ts";
 import { formerRegistration, parseCookie } from "./cookie.ts";
 import { withBuildings } from "./person-building.ts";
 import { withRooms } from "./person-room.ts";
-import { checkPhones, checkWatches } from "./phones.ts";
+import { checkPhones, checkWatches, phonesOf } from "./phones.ts";
 import { personDocuments } from "./presence.ts";
 import type { NameRequests } from "./requests.ts";
 import type { CallerDocument, PersonDocument } from "./schemas.ts";
@@ -44,17 +45,27 @@ export class People {
   ) {}
 
   /**
-   * Returns all registered people, sorted by name. Before showing them, apply `personFor` to remove
-   * the hosts and times that the reader may not see.
+   * Returns all registered people, or the owners of `hosts`, sorted by name. Before showing them,
+   * apply `personFor` to remove the hosts and times that the reader may not see.
    */
-  list(): readonly PersonDocument[] {
-    const owners = ownersByMac(this.context.replica);
-    if (owners.size === 0) return [];
+  list(hosts: readonly HostView[] = this.network.ownedViews()): readonly PersonDocument[] {
+    if (hosts.length === 0) return [];
 
-    const hosts = this.network.views();
+    const owners = ownersByMac(this.context.replica);
     const { awayAfterMs } = this.network.spans();
     const people = withRooms(personDocuments(hosts, owners, awayAfterMs), hosts, this.context);
     return withBuildings(people, hosts, this.rooms.known(), this.context.replica);
+  }
+
+  /** Works like `list` for one person. Returns undefined if nobody has this name. */
+  get(name: string): PersonDocument | undefined {
+    const macs = phonesOf(this.context.replica, name).map(({ key }) => key);
+    return this.list(this.network.viewsOf(macs))[0];
+  }
+
+  /** Returns the names in `list`, without looking at any host. */
+  names(): readonly string[] {
+    return [...new Set(ownersByMac(this.context.replica).values())].sort();
   }
 
   /** Throws `Refused` for registrations that the sender may not make, or that would not work. */
@@ -84,9 +95,7 @@ export class People {
 
   /** Looks up an IP address in the MAC-to-IP map. Returns undefined unless one host has it now. */
   caller(ip: string): CallingHost | undefined {
-    const found = this.network
-      .views()
-      .filter(({ state, ips }) => state === "here" && ips.includes(ip));
+    const found = this.network.viewsAt(ip).filter(({ state }) => state === "here");
     return found.length === 1 ? this.callerAt(ip, found[0]?.mac) : undefined;
   }
 

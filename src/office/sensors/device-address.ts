@@ -17,8 +17,8 @@ export function deviceAddress(
   config: { readonly platform: string; readonly password?: string },
 ) {
   const mdnsAddress = wifi.addressOf(mac, config);
-  const hosts = use(networkFeature).list();
-  const mappedIpv4 = hosts.find((host) => host.mac === mac)?.ips.find((ip) => !ip.includes(":"));
+  const [host] = use(networkFeature).viewsOf([mac]);
+  const mappedIpv4 = host?.ips.find((ip) => !ip.includes(":"));
   return mdnsAddress && mappedIpv4
     ? pick(random, [mdnsAddress, mappedIpv4])
     : (mdnsAddress ?? mappedIpv4);
