@@ -19,6 +19,8 @@ interface ListDeclaration<T, S extends v.GenericSchema> {
     readonly example: string;
     /** Maps the caller's input to the field's value, such as a room's name to its key. */
     resolve?(text: string, context: Call["context"]): string;
+    /** Returns one item, if that is cheaper than searching the result of `read`. */
+    find?(wanted: string, call: Call, feature: T): v.InferOutput<S> | undefined;
     /** Gives the item an `ETag`. Use the same function in the operations that change the item. */
     versionOf?(call: Call<Record<string, string>>, feature: T): unknown;
   };
@@ -51,7 +53,9 @@ export function listOperations<T, S extends v.GenericSchema>(
       run: (call, feature: T) => {
         const text = String(call.params[field]);
         const wanted = item.resolve?.(text, call.context) ?? text;
-        const found = declared.read(call, feature).find((candidate) => candidate[field] === wanted);
+        const found = item.find
+          ? item.find(wanted, call, feature)
+          : declared.read(call, feature).find((candidate) => candidate[field] === wanted);
         if (found === undefined) throw new Refused(404, `${notFoundMessage} See GET ${path}.`);
         return found;
       },

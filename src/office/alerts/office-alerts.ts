@@ -8,8 +8,9 @@
 import { groupBy } from "#base/group-by";
 import type { Audience } from "#base/problems/audience";
 import { isOfType } from "#base/problems/fault";
-import type { Severity } from "#base/problems/order";
-import type { Problem } from "#base/problems/problem";
+import { inOrder, type Severity } from "#base/problems/order";
+import { type Problem, partsOfProblemId, withEffects } from "#base/problems/problem";
+import { spoilsValues } from "#base/problems/problem-types";
 import type { MetricScope } from "#base/service";
 import { gauge, type Metric, type Service } from "#base/service";
 import { SECOND_MS } from "#base/time/time";
@@ -83,6 +84,19 @@ export class Alerts implements Service {
     return this.describe(this.findAlerts(this.context.use(roomsFeature).list()));
   }
 
+  /** Works like `list` for one alert, and only checks the rooms that can be part of it. */
+  get(id: string): AlertDocument | undefined {
+    const rooms = this.context.use(roomsFeature);
+    const listed = this.pollFeatures();
+    const findWith = (checked: readonly RoomView[]) =>
+      this.findAlerts(checked, listed).find((alert) => alert.id === id);
+
+    const subject = partsOfProblemId(id);
+    const first = findWith(rooms.only(subject.kind === "room" ? [subject.id] : []));
+    const alert = first && withEffects(first).some(mayAffectRooms) ? findWith(rooms.list()) : first;
+    return alert && this.describe([alert])[0];
+  }
+
   /** Works like `list`, but only checks the rooms that have a thermostat. */
   listToAnnounce(): readonly AlertDocument[] {
     const { use, replica } = this.context;
@@ -94,6 +108,13 @@ export class Alerts implements Service {
     const alerts = this.rules.list().filter((alert) => alert.severity === severity);
     this.recorder.note(alerts);
     return this.describe(alerts);
+  }
+
+  /** Returns the alerts of all rules, in the order of `list`, without checking any room. */
+  listOfAllRules(): readonly Problem[] {
+    const alerts = this.rules.list();
+    this.recorder.note(alerts);
+    return inOrder(alerts);
   }
 
   /** Returns the open episodes, followed by the resolved ones from newest to oldest. */
@@ -150,9 +171,8 @@ export class Alerts implements Service {
   }
 
   /** Collects the alerts of the rules, of all features and of these rooms, most severe first. */
-  private findAlerts(rooms: readonly RoomView[]): readonly Problem[] {
+  private findAlerts(rooms: readonly RoomView[], listed = this.pollFeatures()): readonly Problem[] {
     const { context, transientFaults } = this;
-    const listed = this.pollFeatures();
     const found = roomProblems(context.use(thermostatsFeature), rooms);
     const all = [
       ...this.rules.list(),
@@ -199,6 +219,12 @@ export class Alerts implements Service {
     return this.list();
   }
 
+  /** Like `get`, but first checks this Pi's own faults, as `listNow` does. */
+  getNow(id: string): AlertDocument | undefined {
+    this.context.use(nodesFeature).publisher.poll();
+    return this.get(id);
+  }
+
   /**
    * Looks up the Pi, device or room that an alert was about, so that the caller can tell whether
    * the alert is resolved or only hidden. Returns undefined if the subject has been removed.
@@ -236,4 +262,9 @@ export class Alerts implements Service {
       ),
     ];
   }
+}
+
+/** Whether a problem can be the cause of stale readings in any room. See `roomProblems`. */
+function mayAffectRooms(problem: Problem): boolean {
+  return ["device", "pi"].includes(problem.subject.kind) && spoilsValues(problem);
 }

@@ -47,7 +47,12 @@ export const alertOperations: readonly Operation<Alerts>[] = [
     summary: "List the current alerts, most severe first",
     schema: alertSchema,
     filters: [filterByRooms(listRooms)],
-    item: { summary: "Get an alert", field: "id", example: EXAMPLE_ALERT },
+    item: {
+      summary: "Get an alert",
+      field: "id",
+      example: EXAMPLE_ALERT,
+      find: (id, { caller }, alerts: Alerts) => ifShownTo(caller, alerts.getNow(id)),
+    },
     read: ({ caller }, alerts: Alerts) =>
       alerts.listNow().filter((alert) => isShownTo(audienceOf(caller), alert)),
   }),
@@ -122,7 +127,7 @@ export const alertOperations: readonly Operation<Alerts>[] = [
     returns: silenceSchema,
     answers: { 404: UNKNOWN_ALERT },
     async run({ params: { alert }, body, caller, context }, alerts: Alerts) {
-      const found = [...alerts.list(), ...listResolved(context)].find(({ id }) => id === alert);
+      const found = alerts.get(alert) ?? listResolved(context).find(({ id }) => id === alert);
       if (found === undefined) {
         throw new Refused(404, `${UNKNOWN_ALERT} Use an ID from the list of alerts.`);
       }
@@ -166,8 +171,12 @@ function storedTitleOf(alert: Problem): string {
   return cutToBytes(problemTitle(alert, "en"), NAME_BYTES_MAX);
 }
 
+function ifShownTo(caller: Caller, alert: AlertDocument | undefined): AlertDocument | undefined {
+  return alert && isShownTo(audienceOf(caller), alert) ? alert : undefined;
+}
+
 function requireCurrentAlert(alerts: Alerts, id: string, caller: Caller): AlertDocument {
-  const alert = alerts.list().find((one) => one.id === id && isShownTo(audienceOf(caller), one));
+  const alert = ifShownTo(caller, alerts.get(id));
   if (alert === undefined) throw new Refused(404, refusal("alert-over"));
   return alert;
 }
