@@ -12,7 +12,7 @@ import type { OfficeNetworks } from "#office/network/office-networks";
 import type { MeshStatus } from "#office/nodes/mesh-status";
 import type { Nodes } from "#office/nodes/office-nodes";
 import type { Targets } from "#office/rooms/targets/targets";
-import type { KnownRoom, ReadingView } from "#office/rooms/views";
+import type { ReadingView } from "#office/rooms/views";
 import type { NodeInfo } from "#office/status/feature";
 import type { Thermostats } from "#office/thermostats/thermostats";
 import type { MqttVisitor } from "./home-assistant/visitor.ts";
@@ -22,8 +22,6 @@ import type { IntegrationDocument } from "./schemas.ts";
 
 /** The office data that integrations need, in addition to the data for answering questions. */
 interface OfficeSource {
-  /** Returns the rooms without their readings, which is much cheaper than computing room views. */
-  knownRooms(): readonly KnownRoom[];
   /** Returns the readings of all sensors, or only of the sensors in the given rooms. */
   readings(rooms?: ReadonlySet<string>): readonly ReadingView[];
   /**

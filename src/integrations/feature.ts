@@ -73,7 +73,6 @@ export const integrationsFeature: Feature<IntegrationsService> = {
     const rooms = use(roomsFeature);
     const office: NodeServices["office"] = {
       ...ask.office,
-      knownRooms: () => rooms.known(),
       readings: (keys) => (keys ? rooms.readingsIn(...keys) : rooms.readings()),
       changedRooms: (entries) => urgentlyChangedRooms(context, entries),
       subscribe: context.subscribe,

@@ -16,12 +16,14 @@ export async function replyTo(
   question: string,
   { config, services, clock }: IntegrationContext,
 ): Promise<string> {
-  const audience = config.chat.people === "named" ? "all" : "public";
-  const hidesDevices = config.neighbours.record !== "all";
-  const office = askView(services, audience, clock.wallMs());
-  const view = { ...office, hidesDevices, problems: sanitiseProblems(office.problems) };
+  const view = askView(services, {
+    audience: config.chat.people === "named" ? "all" : "public",
+    wallMs: clock.wallMs(),
+    hidesDevices: config.neighbours.record !== "all",
+    redactProblems: sanitiseProblems,
+  });
 
-  const names = view.people.map(({ person }) => person);
+  const names = services.people.names();
   const options = { ...config.office, degrees: config.office.temperature_unit };
   const {
     answer,

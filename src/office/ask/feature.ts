@@ -6,6 +6,7 @@
 //
 // Every Pi answers from its own replica. If a Pi goes offline, answers say how old its values are.
 
+import { isCustomKind } from "#base/readings/custom-kind";
 import type { Feature } from "#feature/feature";
 import { alertsFeature } from "../alerts/feature.ts";
 import { calendarsFeature } from "../calendars/feature.ts";
@@ -16,6 +17,7 @@ import { nodesFeature } from "../nodes/feature.ts";
 import { overviewFeature } from "../overview/feature.ts";
 import { peopleFeature } from "../people/feature.ts";
 import { reportFeature } from "../report/feature.ts";
+import { roomsFeature } from "../rooms/feature.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { officeWeek } from "../settings/week.ts";
 import { comfortIn } from "../thermostats/comfort.ts";
@@ -33,13 +35,22 @@ export const askFeature: Feature<AskServices> = {
     const nodes = use(nodesFeature);
     const network = use(networkFeature);
     const people = use(peopleFeature);
+    const rooms = use(roomsFeature);
+    const isMeasuring = (room: string) => rooms.kindsIn(room).values().some(isCustomKind);
     const office: AskServices["office"] = {
       rooms: (keys) => use(overviewFeature).rooms.list(keys),
+      knownRooms: () => rooms.known(),
+      measuringRooms: () =>
+        new Set(
+          rooms
+            .known()
+            .map(({ room }) => room)
+            .filter(isMeasuring),
+        ),
       measurements: () => use(settingsFeature).now.measurements,
       nodes: () => nodes.list(),
       problems: () => use(alertsFeature).list(),
-      network: () => network.list(),
-      subnets: () => network.subnets(),
+      ruleAlerts: () => use(alertsFeature).listOfAllRules(),
       dashboardUrl: () => context.officeUrl() ?? context.urls()[0],
       zone: () => officeWeek(replica).zone,
       halfLifeMs: () => use(settingsFeature).now.occupancy.halfLifeMs,
@@ -49,6 +60,7 @@ export const askFeature: Feature<AskServices> = {
     };
     const history = use(historyFeature);
     const thermostats = use(thermostatsFeature);
-    return { office, people, history, actuators: use(controlFeature).actuators, thermostats };
+    const { actuators } = use(controlFeature);
+    return { office, people, network, history, actuators, thermostats };
   },
 };

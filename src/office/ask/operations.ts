@@ -81,19 +81,16 @@ async function prepareQuestion(
   // A finished answer is plain text, which can't be redacted. We therefore remove what this caller
   // may not see from the data that the answer is written from.
   const reader = await readerOf(caller);
-  const audience = seesPeople(reader.audience) ? "all" : "public";
-  const fullView = askView(services, audience, context.clock.wallMs(), reader);
-  const { rooms, targets, actuators, problems } = fullView;
-  const view = {
-    ...fullView,
-    ...redactFor(reader.audience, { rooms, targets, actuators, problems }, context),
-  };
-
-  // The office may be set not to record the unregistered hosts on its network.
-  const hidesDevices = neighbours.record !== "all";
-  return [
-    q,
-    { ...view, hidesDevices, isReadOnly: !meets(caller, "use") },
-    { language, degrees, locale },
-  ];
+  const redact = <T>(views: T) => redactFor(reader.audience, views, context);
+  const view = askView(services, {
+    audience: seesPeople(reader.audience) ? "all" : "public",
+    wallMs: context.clock.wallMs(),
+    reader,
+    redact,
+    redactProblems: redact,
+    // The office may be set not to record the unregistered hosts on its network.
+    hidesDevices: neighbours.record !== "all",
+    isReadOnly: !meets(caller, "use"),
+  });
+  return [q, view, { language, degrees, locale }];
 }

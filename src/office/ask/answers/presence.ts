@@ -9,10 +9,12 @@
 // booked.
 
 import { groupBy } from "#base/group-by";
+import { withLazyFields } from "#base/lazy-fields";
 import { endOfDay } from "#base/time/week";
 import { roomState } from "../../rooms/room-state.ts";
 import type { FullRoomView } from "../../rooms/views.ts";
 import { type IntentOfType, isWithin, type Occupied, type Where } from "../intent.ts";
+import { roomIn } from "../lookups.ts";
 import type { AskedPerson, AskView } from "../view.ts";
 import { withDrawbacks } from "./comfort.ts";
 import type { Answering, Lines, SentenceName } from "./phrasing.ts";
@@ -41,7 +43,8 @@ function whoIsInRooms(
   rooms: readonly string[],
 ): Lines {
   const named = rooms.flatMap((room) => peopleInRoomLines(view, phrasing, room));
-  const occupancy = answerOccupancy(withoutBookings(view), phrasing, {
+  const asked = rooms.flatMap((room) => roomIn(view, room) ?? []);
+  const occupancy = answerOccupancy(withoutBookings(view, asked), phrasing, {
     where,
     wanted: wanted ?? "taken",
     isYesNo: wanted !== undefined && rooms.length === 1 && named.length === 0,
@@ -53,9 +56,8 @@ function whoIsInRooms(
     return [...named, ...occupancy.filter(({ sources }) => sources)];
   }
 
-  const isOnlyMotion = view.rooms.some(
-    ({ room, occupancy }) =>
-      rooms.includes(room) && occupancy?.state === "taken" && !occupancy.count,
+  const isOnlyMotion = asked.some(
+    ({ occupancy }) => occupancy?.state === "taken" && !occupancy.count,
   );
   if (isAboutNames && isOnlyMotion && view.audience === "all") {
     return [...occupancy, { text: phrasing.text("whoUnknown") }];
@@ -71,10 +73,13 @@ function peopleInRoomLines(view: AskView, phrasing: Phrasing, room: string): Lin
   return [peopleLine(phrasing.text("reading", { room: phrasing.room(room), value }), people)];
 }
 
-function withoutBookings(view: AskView): AskView {
-  // A booking does not tell whether somebody is there.
-  const rooms = view.rooms.map((room) => ({ ...room, calendar: undefined }));
-  return { ...view, rooms, bookings: new Map() };
+/** Returns a view with only these rooms. A booking does not tell whether somebody is there. */
+function withoutBookings(view: AskView, rooms: readonly FullRoomView[]): AskView {
+  return withLazyFields(view, {
+    rooms: () => rooms.map((room) => ({ ...room, calendar: undefined })),
+    bookings: () => new Map(),
+    shortcuts: () => undefined,
+  });
 }
 
 /**
@@ -247,7 +252,7 @@ function describeOccupancy(
   room: string,
   wanted: Occupied | undefined,
 ): AnswerLine {
-  const found = view.rooms.find((candidate) => candidate.room === room);
+  const found = roomIn(view, room);
   if (found === undefined) return unknownOccupancy(view, phrasing, room);
   if (roomState(found).state_reason === "calendar-offline") {
     return { text: phrasing.text("calendarOffline", { room: phrasing.room(room) }) };

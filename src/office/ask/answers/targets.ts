@@ -11,6 +11,7 @@ import { checkTargetRange } from "../../rooms/shared/target-value.ts";
 import { explainThermostat } from "../../thermostats/shared/explanation.ts";
 import { MODE_FOR } from "../../thermostats/turn.ts";
 import type { IntentOfType } from "../intent.ts";
+import { roomIn } from "../lookups.ts";
 import type { AskView } from "../view.ts";
 import { missingActuatorLine } from "./actuators.ts";
 import type { Answering, AnswerLine, Phrasing } from "./phrasing.ts";
@@ -203,7 +204,7 @@ function thermostatOf(view: AskView, room: string) {
 
 /** Returns a warning if nothing in the room acts on a target, and otherwise undefined. */
 function warnIfNotFollowed(view: AskView, phrasing: Phrasing, room: string, kind: Kind) {
-  const found = view.rooms.find((candidate) => candidate.room === room);
+  const found = roomIn(view, room);
   if (isFollowed(found, kind)) return undefined;
   return phrasing.text("notFollowed", { room: phrasing.room(room) });
 }

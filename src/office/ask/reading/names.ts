@@ -2,13 +2,16 @@
 // hosts. `lexicon.ts` recognises all other words. A match is returned as a `Term`, which is a
 // phrase with tags for its roles, such as "person".
 
+import { lazily } from "#base/lazy-fields";
 import { oncePer } from "#base/once-per";
 import { editDistance } from "#base/text/edit-distance";
 import { type Words, wordsOf } from "#base/text/words";
+import type { HostDocument } from "../../network/schemas.ts";
 import { RoomFinder } from "../../rooms/find-room.ts";
 import type { KnownRoom } from "../../rooms/views.ts";
 import { LANGUAGES } from "../languages/all.ts";
 import { phrasesOf } from "../languages/language.ts";
+import { knownRooms, personNames } from "../lookups.ts";
 import type { AskView } from "../view.ts";
 import { placesOf } from "./scope.ts";
 import type { Term } from "./sentence.ts";
@@ -39,9 +42,9 @@ export class Names {
   /** The names of people, actuators, floors and buildings. */
   private readonly others: readonly Name[];
   /** The names that people have given to hosts, longest first. */
-  private readonly hosts: readonly Words[];
+  private readonly hosts: () => readonly Words[];
   /** The host names that were discovered on the network. Anyone can choose such a name. */
-  private readonly foundHosts: readonly Words[];
+  private readonly foundHosts: () => readonly Words[];
   /**
    * Caches `findSimilarRooms`. Searching 300 rooms takes milliseconds on a Pi, and each question is
    * read several times.
@@ -51,7 +54,7 @@ export class Names {
   constructor(view: AskView) {
     const rooms = namedRooms(view);
     // The public must not learn who is registered, not even from a suggestion.
-    const people = view.audience === "public" ? [] : view.people.map(({ person }) => person);
+    const people = view.audience === "public" ? [] : personNames(view);
     this.rooms = new RoomFinder(rooms);
 
     const full = people.map((person) => [wordsOf(person), person] as const);
@@ -85,15 +88,20 @@ export class Names {
       ...places.map((place): Name => [wordsOf(place), { tags: ["place"], place }]),
     ];
 
-    const hosts = view.audience === "public" ? [] : view.devices;
-    const longestFirst = (names: readonly string[]) =>
-      names.map(wordsOf).sort((a, b) => b.length - a.length);
-    this.hosts = longestFirst(
-      hosts.flatMap(({ name, device, router }) =>
-        [name ?? [], device ?? [], router ? "router" : []].flat(),
-      ),
-    );
-    this.foundHosts = longestFirst(hosts.flatMap(({ found }) => found?.name ?? []));
+    // Most questions are clear without the hosts, so those are only read on demand.
+    const hostNames = (namesOf: (host: HostDocument) => readonly (string | undefined)[]) =>
+      lazily(() => {
+        const names = view.audience === "public" ? [] : view.devices.flatMap(namesOf);
+        return names
+          .flatMap((name) => (name === undefined ? [] : [wordsOf(name)]))
+          .sort((a, b) => b.length - a.length);
+      });
+    this.hosts = hostNames(({ name, device, router }) => [
+      name,
+      device,
+      router ? "router" : undefined,
+    ]);
+    this.foundHosts = hostNames(({ found }) => [found?.name]);
 
     const roomNames = rooms.flatMap(({ room, name }) => [room, name ?? room]);
     const pis = this.pis.flatMap(([words]) => words);
@@ -158,8 +166,8 @@ export class Names {
 
     // A discovered name only counts if it contains an unknown word. Otherwise, a stranger could
     // change the meaning of questions by naming their host "is-the".
-    const found = this.foundHosts.filter((name) => name.some((word) => unknown.includes(word)));
-    return findAmong(this.hosts) ?? findAmong(found);
+    const isUnknown = (name: Words) => name.some((word) => unknown.includes(word));
+    return findAmong(this.hosts()) ?? findAmong(this.foundHosts().filter(isUnknown));
   }
 
   /**
@@ -168,7 +176,9 @@ export class Names {
    */
   findHyphenatedHost(text: string): Words | undefined {
     const typed = (text.match(/\w+(?:-\w+)+/g) ?? []).map((match) => wordsOf(match).join());
-    return this.foundHosts.find(
+    if (typed.length === 0) return undefined;
+
+    return this.foundHosts().find(
       (name) => typed.includes(name.join()) && !name.every((word) => this.words.has(word)),
     );
   }
@@ -239,12 +249,13 @@ function findFirstName(words: Words, names: readonly Name[]) {
 }
 
 /** Returns the rooms that a question can name, including those with a Pi but no sensors. */
-function namedRooms({ rooms, nodes }: AskView): readonly KnownRoom[] {
-  const others = new Set(nodes.map(({ room }) => room));
+function namedRooms(view: AskView): readonly KnownRoom[] {
+  const rooms = knownRooms(view);
+  const others = new Set(view.nodes.map(({ room }) => room));
   // Leave out a Pi's sensorless room if it is called "office", because "how warm is the office" is
   // about all rooms.
   const wordsForOffice = LANGUAGES.flatMap(({ vocabulary }) => phrasesOf(vocabulary.words.office));
-  for (const room of [...rooms.map((view) => view.room), ...wordsForOffice]) others.delete(room);
+  for (const room of [...rooms.map((known) => known.room), ...wordsForOffice]) others.delete(room);
   return [...rooms, ...[...others].map((room) => ({ room }))];
 }
 

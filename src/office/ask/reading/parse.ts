@@ -16,6 +16,7 @@ import { deviceNameOf } from "../../rooms/shared/sensor-name.ts";
 import { type Intent, whereOf } from "../intent.ts";
 import { LANGUAGES } from "../languages/all.ts";
 import { type Language, phrasesOfKind } from "../languages/language.ts";
+import { knownRooms } from "../lookups.ts";
 import type { AskView } from "../view.ts";
 import type { ReadingOrder } from "./lexicon.ts";
 import { lexiconOf } from "./lexicon.ts";
@@ -81,12 +82,7 @@ export class Parser {
     }
 
     const words = wordsOf(text.replaceAll("%", " percent "));
-    // Choose the language with the fewest doubts. Half a point breaks a tie in favour of a language
-    // in which the question was understood.
-    const costOf = ({ intent, doubts }: Parsed) => doubts + (intent.type === "unknown" ? 0.5 : 0);
-    const parsed = this.languages
-      .map((language) => this.read(words, language))
-      .reduce((best, next) => (costOf(next) < costOf(best) ? next : best));
+    const parsed = this.readInBestLanguage(words);
 
     const aboutMeasurement = this.readAboutMeasurement(words, parsed);
     if (aboutMeasurement !== undefined) return aboutMeasurement;
@@ -109,7 +105,7 @@ export class Parser {
     const partlyTypedRooms = this.names.findSimilarRooms(wordsOf(terms.at(-1)?.text ?? ""));
     const [room] = [...terms.flatMap(({ rooms = [] }) => rooms), ...partlyTypedRooms];
     const [kind] = terms.flatMap((term) => term.kind ?? []);
-    const roomView = this.view.rooms.find((candidate) => candidate.room === room);
+    const roomView = knownRooms(this.view).find((candidate) => candidate.room === room);
     const slots: Readonly<Record<string, string | undefined>> = {
       room: roomView?.label ?? roomView?.name ?? room?.replace(/[-_]+/g, " "),
       person: terms.find(({ person }) => person !== undefined)?.person,
@@ -142,6 +138,20 @@ export class Parser {
 
     const best = scored.sort((a, b) => b.score - a.score);
     return [...new Set(best.map(({ question }) => question))].slice(0, SUGGESTIONS_MAX);
+  }
+
+  /** Reads a question in the language that leaves the fewest doubts. */
+  private readInBestLanguage(words: Words): Parsed {
+    // Half a point breaks a tie in favour of a language in which the question was understood.
+    const costOf = ({ intent, doubts }: Parsed) => doubts + (intent.type === "unknown" ? 0.5 : 0);
+    const readings: Parsed[] = [];
+    for (const language of this.languages) {
+      const parsed = this.read(words, language);
+      // No language can do better, and an unclear reading would search the names of all hosts.
+      if (costOf(parsed) === 0) return parsed;
+      readings.push(parsed);
+    }
+    return readings.reduce((best, next) => (costOf(next) < costOf(best) ? next : best));
   }
 
   /** Reads a question in one language. */
@@ -210,7 +220,7 @@ export class Parser {
     const remaining = found ? text.replace(` ${found.phrase} `, " ") : text;
     // If a device is named after a room, the question is about all devices in that room.
     const roomNames = usual.terms.flatMap((term) => (term.rooms ? term.text : []));
-    const devices = this.view.rooms
+    const devices = (this.view.shortcuts?.roomsWithMeasurements ?? this.view.rooms)
       .flatMap(({ measurements = [] }) => measurements)
       .filter(({ kind }) => found === undefined || kind === found.kind)
       .map((reading) => ({ name: deviceNameOf(reading) }))

@@ -4,12 +4,14 @@
 // The question is then answered from a view of the office that only contains this scope. That way,
 // every kind of question supports scopes without needing code for them.
 
+import { withLazyFields } from "#base/lazy-fields";
 import { withEffects } from "#base/problems/problem";
 import { wordsOf } from "#base/text/words";
 import { filterByPlace, type PlaceMatch } from "../../rooms/shared/places.ts";
-import type { FullRoomView } from "../../rooms/views.ts";
+import type { KnownRoom } from "../../rooms/views.ts";
 import { LANGUAGES } from "../languages/all.ts";
 import { phrasesOf } from "../languages/language.ts";
+import { knownRooms } from "../lookups.ts";
 import type { AskedPerson, AskView } from "../view.ts";
 import { is, type Term } from "./sentence.ts";
 
@@ -17,7 +19,7 @@ import { is, type Term } from "./sentence.ts";
 interface Place {
   readonly floors: readonly string[];
   readonly building: string | undefined;
-  readonly match: PlaceMatch<FullRoomView>;
+  readonly match: PlaceMatch<KnownRoom>;
 }
 
 export interface Scope {
@@ -35,7 +37,7 @@ export function readScope(
   view: AskView,
 ): { readonly scope: Scope; readonly rest: readonly Term[] } {
   const { excepted, words } = findExceptions(terms);
-  const { place, placeWords } = findPlace(terms, view);
+  const { place, placeWords } = findPlace(terms, knownRooms(view));
   const rest = terms.flatMap((term): readonly Term[] => {
     // "Is the first floor empty" is read like "is the office empty".
     if (term === placeWords[0]) return [{ text: term.text, tags: ["office"] }];
@@ -62,32 +64,36 @@ export function restrictToScope(view: AskView, { place, excepted }: Scope): AskV
     isInPlaces(room) && !excepted.some(({ rooms }) => rooms?.includes(room));
 
   const buildings = new Set(
-    view.rooms.filter(({ room }) => isInPlaces(room)).map(({ building }) => building),
+    knownRooms(view)
+      .filter(({ room }) => isInPlaces(room))
+      .map(({ building }) => building),
   );
   const isElsewhere = ({ room, building }: AskedPerson) =>
     (room !== undefined && !isInPlaces(room)) ||
     (building !== undefined && !buildings.has(building));
 
-  return {
-    ...view,
-    rooms: view.rooms.filter(isInScope),
-    nodes: view.nodes.filter(isInScope),
-    problems: view.problems.filter((alert) => withEffects(alert).some(isInScope)),
-    actuators: view.actuators.filter(isInScope),
-    targets: view.targets.filter(isInScope),
-    people: view.people
-      .filter(({ person }) => !excepted.some((term) => term.person === person))
-      .map((person) => ({
-        ...person,
-        isIn: isElsewhere(person) ? false : person.isIn,
-        isInNamedBuilding: place?.floors.length === 0 && place.building === person.building,
-      })),
-    isFloorOrBuilding: place !== undefined,
-  };
+  return withLazyFields(view, {
+    shortcuts: () => undefined,
+    rooms: () => view.rooms.filter(isInScope),
+    nodes: () => view.nodes.filter(isInScope),
+    problems: () => view.problems.filter((alert) => withEffects(alert).some(isInScope)),
+    actuators: () => view.actuators.filter(isInScope),
+    targets: () => view.targets.filter(isInScope),
+    people: () =>
+      view.people
+        .filter(({ person }) => !excepted.some((term) => term.person === person))
+        .map((person) => ({
+          ...person,
+          isIn: isElsewhere(person) ? false : person.isIn,
+          isInNamedBuilding: place?.floors.length === 0 && place.building === person.building,
+        })),
+    isFloorOrBuilding: () => place !== undefined,
+  });
 }
 
 /** Returns the names of all floors and buildings. */
-export function placesOf({ rooms }: AskView): readonly string[] {
+export function placesOf(view: AskView): readonly string[] {
+  const rooms = knownRooms(view);
   return [...new Set(rooms.flatMap(({ floor, building }) => [floor ?? [], building ?? []].flat()))];
 }
 
@@ -106,7 +112,7 @@ function findExceptions(terms: readonly Term[]) {
 }
 
 /** Finds a floor, a building or a floor of a building, and the terms that name it. */
-function findPlace(terms: readonly Term[], { rooms }: AskView) {
+function findPlace(terms: readonly Term[], rooms: readonly KnownRoom[]) {
   const isBuilding = ({ place }: Term) => place && rooms.some((room) => room.building === place);
   const buildingTerm = terms.find(isBuilding);
   const building = buildingTerm?.place;
@@ -129,7 +135,7 @@ function findPlace(terms: readonly Term[], { rooms }: AskView) {
 }
 
 /** Finds "floor 3", "the second floor", or the name of a floor. It never guesses a floor. */
-function findFloors(terms: readonly Term[], rooms: AskView["rooms"]) {
+function findFloors(terms: readonly Term[], rooms: readonly KnownRoom[]) {
   const floors = [...new Set(rooms.flatMap(({ floor }) => floor ?? []))];
   const floorWord = terms.find((term) => is(term, "floor"));
   const index = terms.indexOf(floorWord as Term);
