@@ -6,18 +6,17 @@
 //
 // Every Pi answers from its own replica. If a Pi goes offline, answers say how old its values are.
 
-import { isCustomKind } from "#base/readings/custom-kind";
 import type { Feature } from "#feature/feature";
 import { alertsFeature } from "../alerts/feature.ts";
 import { calendarsFeature } from "../calendars/feature.ts";
 import { controlFeature } from "../control/feature.ts";
 import { historyFeature } from "../history/feature.ts";
-import { networkFeature } from "../network/feature.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { overviewFeature } from "../overview/feature.ts";
 import { peopleFeature } from "../people/feature.ts";
 import { reportFeature } from "../report/feature.ts";
 import { roomsFeature } from "../rooms/feature.ts";
+import { findMeasuringRooms } from "../rooms/measuring-rooms.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { officeWeek } from "../settings/week.ts";
 import { comfortIn } from "../thermostats/comfort.ts";
@@ -33,20 +32,12 @@ export const askFeature: Feature<AskServices> = {
   create(context) {
     const { replica, use } = context;
     const nodes = use(nodesFeature);
-    const network = use(networkFeature);
     const people = use(peopleFeature);
     const rooms = use(roomsFeature);
-    const isMeasuring = (room: string) => rooms.kindsIn(room).values().some(isCustomKind);
     const office: AskServices["office"] = {
       rooms: (keys) => use(overviewFeature).rooms.list(keys),
       knownRooms: () => rooms.known(),
-      measuringRooms: () =>
-        new Set(
-          rooms
-            .known()
-            .map(({ room }) => room)
-            .filter(isMeasuring),
-        ),
+      measuringRooms: () => findMeasuringRooms(rooms),
       measurements: () => use(settingsFeature).now.measurements,
       nodes: () => nodes.list(),
       problems: () => use(alertsFeature).list(),
@@ -60,7 +51,6 @@ export const askFeature: Feature<AskServices> = {
     };
     const history = use(historyFeature);
     const thermostats = use(thermostatsFeature);
-    const { actuators } = use(controlFeature);
-    return { office, people, network, history, actuators, thermostats };
+    return { office, people, history, actuators: use(controlFeature).actuators, thermostats };
   },
 };

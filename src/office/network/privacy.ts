@@ -29,6 +29,15 @@ export function seesHostsOf(person: string, reader: HostReader): boolean {
   return reader.audience === "administrators" || reader.person === person;
 }
 
+/** Returns the MAC addresses of the hosts whose owners a reader may not see. */
+export function findHiddenPhones(
+  reader: HostReader,
+  hosts: readonly HostDocument[],
+): ReadonlySet<string> {
+  const hidden = hosts.filter(({ person }) => person && !seesHostsOf(person, reader));
+  return new Set(hidden.map(({ mac }) => mac));
+}
+
 /**
  * Returns a host without the fields that the reader may not see.
  *

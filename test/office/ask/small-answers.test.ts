@@ -9,6 +9,7 @@ import { networkFeature } from "#office/network/feature";
 import { phoneChange } from "#office/people/changes";
 import { roomsFeature } from "#office/rooms/feature";
 import { MemoryOffice } from "../../support/memory-office.ts";
+import { LOOKUPS } from "./office.ts";
 
 const COFFEE = "custom_Coffee_g";
 const PHONE = "02:00:00:00:00:01";
@@ -54,7 +55,7 @@ test("answers and suggestions are the same as from the complete lists", async (c
     const wallMs = pi.context.clock.wallMs();
     const createView = () =>
       askView(pi.use(askFeature), { audience, wallMs, redactProblems: (all) => all });
-    const complete = { ...createView(), shortcuts: undefined };
+    const complete = { ...createView(), ...LOOKUPS };
     assert.ok(complete.problems.some(({ type }) => type === "rule"));
     assert.equal((await answerQuestion("scale", complete)).intent, "measurement");
 

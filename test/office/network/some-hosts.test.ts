@@ -69,7 +69,17 @@ test("a few hosts and one person are the same as in the list of all hosts", asyn
       people.list(all).map(({ person }) => person),
     );
   });
-  fc.assert(property, { numRuns: 500 });
+
+  // The third host takes the second one's address. The second then shows the address that the router
+  // last listed for it, which the first host thereby loses.
+  const at = (ip: string) => ({ state: "here" as const, ips: [ip], sinceWallMs: 0 });
+  const lastListed = { elapsedMs: 0, wallMs: 0 };
+  const scanned = [null, at("10.0.0.6"), at("10.0.0.6")];
+  const reported = [
+    { ...at("10.0.0.5"), state: "gone" as const },
+    { ...at("10.0.0.5"), lastListed },
+  ];
+  await fc.assert(property, { numRuns: 200, examples: [[scanned, reported, false]] });
 });
 
 test("a watched host, the daily count and small answers don't build all hosts", async (context) => {

@@ -8,13 +8,12 @@ import { textsIn } from "#base/language/translate";
 import { isOfType } from "#base/problems/fault";
 import type { Problem } from "#base/problems/problem";
 import { appendEffects, problemSentence, withoutFullStop } from "#base/problems/sentence";
-import { ruleAlerts } from "../lookups.ts";
 import type { AskView } from "../view.ts";
 import { type AnswerLine, capitalized, firstLines, type Lines, type Phrasing } from "./phrasing.ts";
 
 /** Returns the current dangers, which no answer may gloss over. */
 export function findDangers(view: AskView): readonly Problem[] {
-  return ruleAlerts(view).filter(({ severity }) => severity !== "info");
+  return view.ruleAlerts().filter(({ severity }) => severity !== "info");
 }
 
 /**

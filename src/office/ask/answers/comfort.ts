@@ -5,7 +5,6 @@ import type { Kind } from "#base/readings/kind";
 import type { ReadingView } from "../../rooms/views.ts";
 import { discomfortOf, sideOf } from "../../thermostats/comfort.ts";
 import type { Side } from "../intent.ts";
-import { roomIn } from "../lookups.ts";
 import type { AskView } from "../view.ts";
 import { isInDanger } from "./alerts.ts";
 import type { Phrasing } from "./phrasing.ts";
@@ -69,7 +68,7 @@ export function withDrawbacks(
   room: string,
   text: string,
 ): string {
-  const { readings = [] } = roomIn(view, room) ?? {};
+  const { readings = [] } = view.room(room) ?? {};
   const felt = readings.filter(({ kind, stale }) => DISCOMFORT_KINDS.includes(kind) && !stale);
   const drawbacks = felt.flatMap((reading) => describeDiscomfort(view, phrasing, reading) ?? []);
   if (drawbacks.length === 0) return text;

@@ -6,12 +6,13 @@
 
 import { splitAddress } from "#base/id";
 import { wordsOf } from "#base/text/words";
+import { hostAgeMs } from "../../network/host-age.ts";
 import { foundNameText, type HostDocument, newestFirst } from "../../network/schemas.ts";
 import { awaitsScan } from "../../network/shared/first-scan.ts";
 import { isUnknownHost } from "../../network/shared/unknown-host.ts";
 import type { NodeView } from "../../nodes/node-views.ts";
 import { isWithin } from "../intent.ts";
-import { type AskView, hostAgeMs } from "../view.ts";
+import type { AskView } from "../view.ts";
 import type { Answering, Lines } from "./phrasing.ts";
 import { type AnswerLine, firstLines, type Phrasing } from "./phrasing.ts";
 import { explainMissingNames, whyUnknown } from "./presence.ts";

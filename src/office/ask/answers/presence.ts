@@ -14,7 +14,6 @@ import { endOfDay } from "#base/time/week";
 import { roomState } from "../../rooms/room-state.ts";
 import type { FullRoomView } from "../../rooms/views.ts";
 import { type IntentOfType, isWithin, type Occupied, type Where } from "../intent.ts";
-import { roomIn } from "../lookups.ts";
 import type { AskedPerson, AskView } from "../view.ts";
 import { withDrawbacks } from "./comfort.ts";
 import type { Answering, Lines, SentenceName } from "./phrasing.ts";
@@ -43,7 +42,7 @@ function whoIsInRooms(
   rooms: readonly string[],
 ): Lines {
   const named = rooms.flatMap((room) => peopleInRoomLines(view, phrasing, room));
-  const asked = rooms.flatMap((room) => roomIn(view, room) ?? []);
+  const asked = rooms.flatMap((room) => view.room(room) ?? []);
   const occupancy = answerOccupancy(withoutBookings(view, asked), phrasing, {
     where,
     wanted: wanted ?? "taken",
@@ -73,13 +72,11 @@ function peopleInRoomLines(view: AskView, phrasing: Phrasing, room: string): Lin
   return [peopleLine(phrasing.text("reading", { room: phrasing.room(room), value }), people)];
 }
 
-/** Returns a view with only these rooms. A booking does not tell whether somebody is there. */
 function withoutBookings(view: AskView, rooms: readonly FullRoomView[]): AskView {
-  return withLazyFields(view, {
-    rooms: () => rooms.map((room) => ({ ...room, calendar: undefined })),
-    bookings: () => new Map(),
-    shortcuts: () => undefined,
-  });
+  // A booking does not tell whether somebody is there.
+  const unbooked = rooms.map((room) => ({ ...room, calendar: undefined }));
+  const room = (key: string) => unbooked.find((candidate) => candidate.room === key);
+  return withLazyFields(view, { room: () => room, bookings: () => new Map() });
 }
 
 /**
@@ -252,7 +249,7 @@ function describeOccupancy(
   room: string,
   wanted: Occupied | undefined,
 ): AnswerLine {
-  const found = roomIn(view, room);
+  const found = view.room(room);
   if (found === undefined) return unknownOccupancy(view, phrasing, room);
   if (roomState(found).state_reason === "calendar-offline") {
     return { text: phrasing.text("calendarOffline", { room: phrasing.room(room) }) };

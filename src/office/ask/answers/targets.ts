@@ -11,7 +11,6 @@ import { checkTargetRange } from "../../rooms/shared/target-value.ts";
 import { explainThermostat } from "../../thermostats/shared/explanation.ts";
 import { MODE_FOR } from "../../thermostats/turn.ts";
 import type { IntentOfType } from "../intent.ts";
-import { roomIn } from "../lookups.ts";
 import type { AskView } from "../view.ts";
 import { missingActuatorLine } from "./actuators.ts";
 import type { Answering, AnswerLine, Phrasing } from "./phrasing.ts";
@@ -204,7 +203,7 @@ function thermostatOf(view: AskView, room: string) {
 
 /** Returns a warning if nothing in the room acts on a target, and otherwise undefined. */
 function warnIfNotFollowed(view: AskView, phrasing: Phrasing, room: string, kind: Kind) {
-  const found = roomIn(view, room);
+  const found = view.room(room);
   if (isFollowed(found, kind)) return undefined;
   return phrasing.text("notFollowed", { room: phrasing.room(room) });
 }

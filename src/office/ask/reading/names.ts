@@ -11,7 +11,6 @@ import { RoomFinder } from "../../rooms/find-room.ts";
 import type { KnownRoom } from "../../rooms/views.ts";
 import { LANGUAGES } from "../languages/all.ts";
 import { phrasesOf } from "../languages/language.ts";
-import { knownRooms, personNames } from "../lookups.ts";
 import type { AskView } from "../view.ts";
 import { placesOf } from "./scope.ts";
 import type { Term } from "./sentence.ts";
@@ -54,7 +53,7 @@ export class Names {
   constructor(view: AskView) {
     const rooms = namedRooms(view);
     // The public must not learn who is registered, not even from a suggestion.
-    const people = view.audience === "public" ? [] : personNames(view);
+    const people = view.audience === "public" ? [] : view.personNames();
     this.rooms = new RoomFinder(rooms);
 
     const full = people.map((person) => [wordsOf(person), person] as const);
@@ -250,7 +249,7 @@ function findFirstName(words: Words, names: readonly Name[]) {
 
 /** Returns the rooms that a question can name, including those with a Pi but no sensors. */
 function namedRooms(view: AskView): readonly KnownRoom[] {
-  const rooms = knownRooms(view);
+  const rooms = view.knownRooms();
   const others = new Set(view.nodes.map(({ room }) => room));
   // Leave out a Pi's sensorless room if it is called "office", because "how warm is the office" is
   // about all rooms.

@@ -16,7 +16,6 @@ import { deviceNameOf } from "../../rooms/shared/sensor-name.ts";
 import { type Intent, whereOf } from "../intent.ts";
 import { LANGUAGES } from "../languages/all.ts";
 import { type Language, phrasesOfKind } from "../languages/language.ts";
-import { knownRooms } from "../lookups.ts";
 import type { AskView } from "../view.ts";
 import type { ReadingOrder } from "./lexicon.ts";
 import { lexiconOf } from "./lexicon.ts";
@@ -105,7 +104,7 @@ export class Parser {
     const partlyTypedRooms = this.names.findSimilarRooms(wordsOf(terms.at(-1)?.text ?? ""));
     const [room] = [...terms.flatMap(({ rooms = [] }) => rooms), ...partlyTypedRooms];
     const [kind] = terms.flatMap((term) => term.kind ?? []);
-    const roomView = knownRooms(this.view).find((candidate) => candidate.room === room);
+    const roomView = this.view.knownRooms().find((candidate) => candidate.room === room);
     const slots: Readonly<Record<string, string | undefined>> = {
       room: roomView?.label ?? roomView?.name ?? room?.replace(/[-_]+/g, " "),
       person: terms.find(({ person }) => person !== undefined)?.person,
@@ -220,7 +219,8 @@ export class Parser {
     const remaining = found ? text.replace(` ${found.phrase} `, " ") : text;
     // If a device is named after a room, the question is about all devices in that room.
     const roomNames = usual.terms.flatMap((term) => (term.rooms ? term.text : []));
-    const devices = (this.view.shortcuts?.roomsWithMeasurements ?? this.view.rooms)
+    const devices = this.view
+      .roomsWithMeasurements()
       .flatMap(({ measurements = [] }) => measurements)
       .filter(({ kind }) => found === undefined || kind === found.kind)
       .map((reading) => ({ name: deviceNameOf(reading) }))

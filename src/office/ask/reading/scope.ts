@@ -11,7 +11,6 @@ import { filterByPlace, type PlaceMatch } from "../../rooms/shared/places.ts";
 import type { KnownRoom } from "../../rooms/views.ts";
 import { LANGUAGES } from "../languages/all.ts";
 import { phrasesOf } from "../languages/language.ts";
-import { knownRooms } from "../lookups.ts";
 import type { AskedPerson, AskView } from "../view.ts";
 import { is, type Term } from "./sentence.ts";
 
@@ -37,7 +36,7 @@ export function readScope(
   view: AskView,
 ): { readonly scope: Scope; readonly rest: readonly Term[] } {
   const { excepted, words } = findExceptions(terms);
-  const { place, placeWords } = findPlace(terms, knownRooms(view));
+  const { place, placeWords } = findPlace(terms, view.knownRooms());
   const rest = terms.flatMap((term): readonly Term[] => {
     // "Is the first floor empty" is read like "is the office empty".
     if (term === placeWords[0]) return [{ text: term.text, tags: ["office"] }];
@@ -64,7 +63,8 @@ export function restrictToScope(view: AskView, { place, excepted }: Scope): AskV
     isInPlaces(room) && !excepted.some(({ rooms }) => rooms?.includes(room));
 
   const buildings = new Set(
-    knownRooms(view)
+    view
+      .knownRooms()
       .filter(({ room }) => isInPlaces(room))
       .map(({ building }) => building),
   );
@@ -73,7 +73,8 @@ export function restrictToScope(view: AskView, { place, excepted }: Scope): AskV
     (building !== undefined && !buildings.has(building));
 
   return withLazyFields(view, {
-    shortcuts: () => undefined,
+    room: () => (room: string) => (isInScope({ room }) ? view.room(room) : undefined),
+    ruleAlerts: () => () => view.ruleAlerts().filter(isInScope),
     rooms: () => view.rooms.filter(isInScope),
     nodes: () => view.nodes.filter(isInScope),
     problems: () => view.problems.filter((alert) => withEffects(alert).some(isInScope)),
@@ -93,7 +94,7 @@ export function restrictToScope(view: AskView, { place, excepted }: Scope): AskV
 
 /** Returns the names of all floors and buildings. */
 export function placesOf(view: AskView): readonly string[] {
-  const rooms = knownRooms(view);
+  const rooms = view.knownRooms();
   return [...new Set(rooms.flatMap(({ floor, building }) => [floor ?? [], building ?? []].flat()))];
 }
 
