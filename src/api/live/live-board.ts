@@ -24,9 +24,10 @@ const AGE_TOLERANCE_MS = 1_000;
 /**
  * With "content", an item only counts as changed if its content differs. With "ages", it also
  * counts as changed if its age has dropped. The age is the time since the item was last
- * "confirmed", such as the time since a Pi was last heard from.
+ * "confirmed", such as the time since a Pi was last heard from. "affected" works like "content",
+ * but may skip the items that no entry passed to `markAffected` can have changed.
  */
-export type ComparisonMode = "content" | "ages";
+export type ComparisonMode = "affected" | "content" | "ages";
 
 /** The parameters for comparing a list with its previous contents. */
 interface Comparison {
@@ -64,10 +65,14 @@ class DocumentList {
   private readonly gone = new Map<string, Pick<Item, "source" | "version">>();
   /** Fields such as `uptime_s`, which change constantly and so don't count as a change. */
   private readonly ignoredFields: ReadonlySet<string>;
+  /** The keys of the items that may have changed since the list was last read. */
+  private outdated: Set<string> | "all" = "all";
+  /** The result of the list's `basisOf` when it was last read. */
+  private basis: object | undefined;
 
   constructor(
     readonly list: LiveList,
-    private readonly read: () => readonly object[],
+    private readonly feature: unknown,
     private readonly context: FeatureContext,
   ) {
     this.ignoredFields = new Set(list.ignoredFields);
@@ -77,11 +82,41 @@ class DocumentList {
     return this.items.size;
   }
 
+  /** Notes which items these entries can have changed. Without any entry, all of them can have. */
+  markOutdated(entries: NonNullable<NewEntries>): void {
+    const { outdated, context } = this;
+    const { name, parts } = this.list;
+    if (outdated === "all") return;
+
+    const keys = entries
+      .filter(({ key }) => context.mesh.tables.of(key)?.lists.includes(name))
+      .map((entry) => parts?.keysOf(entry, context) ?? []);
+    if (keys.length === 0 || keys.some(({ length }) => length === 0)) this.outdated = "all";
+    else for (const key of keys.flat()) outdated.add(key);
+  }
+
   /** Reads the list again. Returns whether something has to be sent. */
-  update({ version, nowMs, mode }: Comparison): boolean {
+  update(comparison: Comparison): boolean {
+    const { outdated, basis } = this;
+    const { parts } = this.list;
+    this.outdated = parts === undefined ? "all" : new Set();
+    this.basis = parts?.basisOf(this.context);
+    const isPartial = comparison.mode === "affected" && outdated !== "all" && basis === this.basis;
+    if (parts && isPartial) return this.store(parts.read(this.feature, outdated), comparison);
+
+    const sources = this.read();
+    const hasChanged = this.store(sources, comparison);
+    return this.removeMissing(sources, comparison) || hasChanged;
+  }
+
+  private read(): readonly object[] {
+    return this.list.read(this.feature, this.context);
+  }
+
+  /** Stores these items. Returns whether any of them has changed. */
+  private store(sources: readonly object[], { version, nowMs, mode }: Comparison): boolean {
     // A list without `keyOf` has a single item, which is stored under the empty key.
     const { keyOf = () => "", ageS, canWait } = this.list;
-    const sources = this.read();
 
     let changed = false;
     for (const source of sources) {
@@ -104,10 +139,16 @@ class DocumentList {
       this.gone.delete(key);
       changed = true;
     }
+    return changed;
+  }
 
-    // Every current item is now stored, so equal sizes mean that nothing was removed.
-    if (this.items.size === sources.length) return changed;
+  /** Removes the items that aren't among these. Returns whether there were any. */
+  private removeMissing(sources: readonly object[], { version }: Comparison): boolean {
+    // Every current item is already stored, so equal sizes mean that nothing was removed.
+    if (this.items.size === sources.length) return false;
 
+    const { keyOf = () => "" } = this.list;
+    let changed = false;
     const present = new Set(sources.map(keyOf));
     for (const [key, { source }] of this.items) {
       if (present.has(key)) continue;
@@ -192,20 +233,22 @@ export class LiveBoard {
 
   constructor(private readonly context: FeatureContext) {
     this.lists = [...context.features].flatMap(([{ live = [] }, feature]) =>
-      live.map((list) => new DocumentList(list, () => list.read(feature, context), context)),
+      live.map((list) => new DocumentList(list, feature, context)),
     );
     this.names = new Set(this.lists.map(({ list }) => list.name));
     this.costly = this.lists.filter(({ list }) => list.isCostly).map(({ list }) => list.name);
     this.selectableList = this.lists.find(({ list }) => list.canWait !== undefined);
   }
 
-  /** Returns the lists to read again after new entries, whose tables have named these lists. */
-  findAffected(names: ReadonlySet<string>, entries: NewEntries = []): readonly string[] {
+  /** Notes new entries, whose tables have named these lists. Returns the lists to read again. */
+  markAffected(names: ReadonlySet<string>, entries: NewEntries = []): readonly string[] {
     const isAffected = ({ name, changesWith = [], isChangedBy }: LiveList) =>
       names.has(name) ||
       changesWith.some((other) => names.has(other)) ||
       (isChangedBy !== undefined && entries.some((entry) => isChangedBy(entry, this.context)));
-    return this.lists.filter(({ list }) => isAffected(list)).map(({ list }) => list.name);
+    const affected = this.lists.filter(({ list }) => isAffected(list));
+    for (const documents of affected) documents.markOutdated(entries);
+    return affected.map(({ list }) => list.name);
   }
 
   /** Reads these lists again. Returns whether something changed. */

@@ -37,8 +37,8 @@ export const LIVE_SOCKETS_MAX = 250;
  */
 const SNAPSHOT_SHARED_MS = SECOND_MS;
 /**
- * The first change is sent at once, later ones together after this pause. Three updates a second
- * still look immediate. In an office of 200 Pis, they cost a third of what ten would.
+ * The first urgent change is sent at once, later ones together after this pause. Three updates a
+ * second still look immediate. In an office of 200 Pis, they cost a third of what ten would.
  */
 export const COALESCE_MS = 300;
 /**
@@ -122,6 +122,11 @@ export class Live {
   /** The highest urgency of the changes in `dirty`. */
   private urgency: Urgency = "routine";
   private flushedMs: Millis = Number.NEGATIVE_INFINITY;
+  /**
+   * When the oldest change in `dirty` arrived. The wait for routine changes starts then, because all
+   * Pis write their wireless readings within one second, and a room should be computed once for them.
+   */
+  private changedMs: Millis = Number.NEGATIVE_INFINITY;
   /** The costly lists that are dirty, but whose reading has been postponed. */
   private readonly postponed = new Map<string, ComparisonMode>();
   /** When the postponed lists were last released for reading. */
@@ -138,12 +143,13 @@ export class Live {
       if (urgency === "urgent") this.snapshots.clear();
       if (this.readers.size === 0) return;
 
-      const affected = this.board.findAffected(lists, entries);
+      const affected = this.board.markAffected(lists, entries);
       if (lists.has("access")) this.closeInvalid();
       if (affected.length === 0) return;
 
-      // With "content", an item is only sent if it differs. Don't overwrite the mode from `poll`.
-      for (const list of affected) this.dirty.set(list, this.dirty.get(list) ?? "content");
+      if (this.dirty.size === 0) this.changedMs = this.clock.monotonicMs();
+      // Don't overwrite the mode from `poll`, which reads more.
+      for (const list of affected) this.dirty.set(list, this.dirty.get(list) ?? "affected");
       if (urgency === "urgent") this.hurry();
       this.flushSoon();
     });
@@ -263,7 +269,8 @@ export class Live {
       ROUTINE_MS_MAX,
       (this.board.selectableList?.size ?? 0) * ROUTINE_MS_PER_ITEM,
     );
-    const atMs = Math.max(this.restUntilMs, this.flushedMs + (isRoutine ? routineMs : 0));
+    const collectedMs = Math.max(this.flushedMs, this.changedMs) + routineMs;
+    const atMs = Math.max(this.restUntilMs, isRoutine ? collectedMs : this.flushedMs);
     const waitMs = atMs - this.clock.monotonicMs();
     const delayMs = Math.min(POLL_MS, Math.max(0, waitMs));
     this.flushTimer = setTimeout(() => this.flush(), delayMs);
