@@ -12,8 +12,8 @@ import type { AskView } from "../view.ts";
 import { type AnswerLine, capitalized, firstLines, type Lines, type Phrasing } from "./phrasing.ts";
 
 /** Returns the current dangers, which no answer may gloss over. */
-export function findDangers({ problems }: AskView): readonly Problem[] {
-  return problems.filter((alert) => alert.severity !== "info" && isOfType(alert, "rule"));
+export function findDangers(view: AskView): readonly Problem[] {
+  return view.ruleAlerts().filter(({ severity }) => severity !== "info");
 }
 
 /**

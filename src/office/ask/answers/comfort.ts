@@ -68,7 +68,7 @@ export function withDrawbacks(
   room: string,
   text: string,
 ): string {
-  const { readings = [] } = view.rooms.find((candidate) => candidate.room === room) ?? {};
+  const { readings = [] } = view.room(room) ?? {};
   const felt = readings.filter(({ kind, stale }) => DISCOMFORT_KINDS.includes(kind) && !stale);
   const drawbacks = felt.flatMap((reading) => describeDiscomfort(view, phrasing, reading) ?? []);
   if (drawbacks.length === 0) return text;
