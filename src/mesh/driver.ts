@@ -5,16 +5,15 @@
 //
 // The overlay is the state machine that chooses neighbours and spreads entries, and the replica is
 // this node's copy of the data. "Forgotten" and "retired" both describe a node that was removed
-// from the mesh. Its "survivors" are those of its entries that stay valid. A clone is a second
-// process with this node's key (see `own-incarnations.ts`).
+// from the mesh (see `removals.ts`). A clone is a second process with this node's key (see
+// `own-incarnations.ts`). `quota.ts` decides how much this node may write.
 
 import type { Counters } from "#base/counters";
 import type { Address, NodeId } from "#base/id";
 import { forgetBriefResults } from "#base/once-per";
-import { limitFault } from "#base/problems/fault";
 import { REMOVED } from "#base/removed";
 import { ok, type Result } from "#base/result";
-import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import { MINUTE_MS, type Millis } from "#base/time/time";
 import type { ConnectionEvent, ConnectionTransport, PeerHello } from "./connections/port.ts";
 import { Dialer, reachableAddresses } from "./dialer.ts";
 import { DialBudget } from "./discovery/dial-budget.ts";
@@ -27,21 +26,15 @@ import type { OverlayEffect, ProtocolFault } from "./protocol/overlay/effects.ts
 import type { Message, Peer } from "./protocol/overlay/messages.ts";
 import type { Overlay, OverlayEvent } from "./protocol/overlay/overlay.ts";
 import type { Misbehaviour } from "./protocol/overlay/peer-scores.ts";
-import { compareDots, type Entry, VALUE_BYTES_MAX } from "./protocol/replica/entry.ts";
-import { QUOTAS } from "./protocol/replica/origin-limits.ts";
-import type { AppliedRemovals, Replica } from "./protocol/replica/replica.ts";
+import type { Entry } from "./protocol/replica/entry.ts";
+import type { Replica } from "./protocol/replica/replica.ts";
+import { Quota } from "./quota.ts";
 import { RegularTasks } from "./regular-tasks.ts";
+import { REMOVAL_NOTICE_MS, Removals } from "./removals.ts";
 import type { Durability, Scrub, StoreFailure } from "./store/port.ts";
-import type { ToWrite, WriteFailure } from "./tables/table.ts";
+import type { WriteFailure } from "./tables/table.ts";
 import type { TableSet } from "./tables/table-set.ts";
 
-/**
- * How many of its newest entries a removed node sends before it leaves. This covers the changes
- * that accompany a removal, including the offsets for the Pi that replaces it.
- */
-const PARTING_ENTRIES_MAX = 64;
-/** How long we keep a removed node's connection open, so that it can learn of its removal. */
-export const REMOVAL_NOTICE_MS = SECOND_MS;
 /**
  * How long we leave a configured address alone after it has answered, because the overlay now knows
  * the node there. We do dial it again later, in case another node has taken over the address.
@@ -73,6 +66,8 @@ export interface MeshDriverParts extends Omit<OwnIncarnationsParts, "announce" |
  */
 export class MeshDriver {
   readonly clones: CloneWatch;
+  readonly quota: Quota;
+  readonly removals: Removals;
   private readonly incarnations: OwnIncarnations;
   private readonly dialer: Dialer;
   private readonly dialBudget = new DialBudget();
@@ -105,6 +100,14 @@ export class MeshDriver {
 
   constructor(private readonly parts: MeshDriverParts) {
     this.clones = new CloneWatch(parts.replica);
+    this.quota = new Quota(parts.replica, parts.self, parts.rules.tables);
+    this.removals = new Removals({
+      ...parts,
+      mesh: this,
+      hellos: this.hellos,
+      send: (peer, message) => this.send(peer, message),
+      closeSoon: (peer) => this.later(REMOVAL_NOTICE_MS, () => parts.transport.close(peer)),
+    });
     this.incarnations = new OwnIncarnations({
       ...parts,
       announce: (entries) => this.announce(entries),
@@ -172,7 +175,8 @@ export class MeshDriver {
     if (this.isClone) return { ok: false, error: "clone" };
     if (this.isForgotten) return { ok: false, error: "forgotten" };
     this.incarnations.mergeFormerNow();
-    if (value !== undefined && !this.hasRoom(key, value, durability)) {
+    if (value !== undefined && !this.quota.allows(key, value, durability)) {
+      this.parts.counters.warn("this Pi has reached its quota of entries", key);
       return { ok: false, error: "too-many" };
     }
 
@@ -259,14 +263,6 @@ export class MeshDriver {
   /** Why the store is currently refusing writes, or undefined if it is working. */
   get storeFailure(): StoreFailure | undefined {
     return this.parts.persistence.failure();
-  }
-
-  /** True if this node has used up its quota for readings and devices. */
-  get isFull(): boolean {
-    const { self, replica } = this.parts;
-
-    // No entry has the empty key, so this asks whether a new entry of the largest size would fit.
-    return replica.state(self)?.hasRoom("", VALUE_BYTES_MAX, QUOTAS.measurements) === false;
   }
 
   /** Returns the wire version agreed with a peer, or undefined if the peer isn't connected. */
@@ -435,7 +431,7 @@ export class MeshDriver {
     this.isDraining = false;
 
     const removals = replica.takeRemovals();
-    if (removals !== undefined) this.handleRemovals(removals);
+    if (removals !== undefined) this.removals.handle(removals);
     if (this.hasUnsavedRevocation) this.saveAll();
     this.hasUnsavedRevocation = false;
     persistence.collectChanges();
@@ -547,24 +543,6 @@ export class MeshDriver {
     for (const listener of this.entryListeners) listener(entries);
   }
 
-  /** Checks the quota before a write, because every node would drop an entry that exceeds it. */
-  private hasRoom(key: string, value: Uint8Array, durability: Durability): boolean {
-    const { self, replica, counters } = this.parts;
-    const quota = this.chooseQuota(key, durability);
-    // Other nodes refuse an oversized value, and eventually disconnect the node that sends it.
-    const isShort = value.length <= VALUE_BYTES_MAX;
-    const hasRoom = isShort && replica.state(self)?.hasRoom(key, value.length, quota) !== false;
-    if (!hasRoom) counters.warn("this Pi has reached its quota of entries", key);
-    return hasRoom;
-  }
-
-  private chooseQuota(key: string, durability: Durability): number {
-    const { self, replica, rules } = this.parts;
-    if (rules.tables.usesReserve(key)) return QUOTAS.revocations;
-    if (rules.tables.growsWhenFull(key) && replica.get(self, key)) return QUOTAS.storedSensors;
-    return durability === "durable" ? QUOTAS.settings : QUOTAS.measurements;
-  }
-
   /**
    * Saves an entry to disk before applying it to the replica. The order matters because the replica
    * can't undo a write, which may remove a Pi or drop the values that it replaces.
@@ -583,46 +561,6 @@ export class MeshDriver {
     return saved;
   }
 
-  /** Stores new removals and the data that must outlive the removed nodes, and disconnects them. */
-  private handleRemovals({ entries, survivors }: AppliedRemovals): void {
-    const { self, log, replica, rules } = this.parts;
-    if (this.isForgotten) {
-      this.sendPartingEntries(survivors.get(self) ?? []);
-      return this.leaveAsRemoved();
-    }
-
-    this.writeTogether(() => {
-      // If two nodes remove each other, some nodes refuse entries from the first and some from the
-      // second. Every node therefore writes its own copy of each removal. The copies still reach
-      // everyone, so both removals take effect.
-      const missing = entries.filter(({ key }) => replica.get(self, key) === undefined);
-      this.writeCopies(
-        missing.flatMap((entry) => rules.tables.lwwMapOf(entry.key)?.copyOf(entry, self) ?? []),
-      );
-      for (const kept of survivors.values()) this.keep(kept);
-    });
-
-    for (const node of survivors.keys()) {
-      log.write("warn", "a Pi was removed from the office", { node });
-    }
-    for (const [peer, { credential }] of this.hellos) {
-      if (replica.isRetired(peer) || !replica.ports.admit(peer, credential)) this.closeSoon(peer);
-    }
-    this.notifyOverlay();
-  }
-
-  /**
-   * Sends a removed node's newest entries to its peers. The node may have written its own removal,
-   * and peers can't fetch that entry once the node has left.
-   */
-  private sendPartingEntries(survivors: readonly Entry[]): void {
-    const oldestFirst = survivors.toSorted((left, right) => compareDots(left.dot, right.dot));
-    for (const entry of oldestFirst.slice(-PARTING_ENTRIES_MAX)) {
-      const broadcasts = [{ entry, round: 0 }];
-      for (const peer of this.peers) this.send(peer, { type: "gossip", broadcasts });
-    }
-  }
-
   /**
    * Leaves the mesh for good, and ends the tasks of `every`. A node gets here when it receives its
    * removal, when a member refuses it as removed, and when it starts again after either of those.
@@ -636,30 +574,6 @@ export class MeshDriver {
     this.saveAll();
     this.leave();
     this.notifyOverlay();
-  }
-
-  /** Copies the entries that must outlive another node, unless some node already copied them. */
-  keep(survivors: readonly Entry[]): void {
-    const { self, replica, rules } = this.parts;
-    this.writeTogether(() =>
-      this.writeCopies(rules.tables.kept(replica, self, survivors, this.now())),
-    );
-  }
-
-  /** Writes the copies, with revocations first. Reports a problem if some of them don't fit. */
-  private writeCopies(copies: readonly ToWrite[]): void {
-    const rank = ({ key }: ToWrite) => (this.tables.usesReserve(key) ? 0 : 1);
-    let lost = 0;
-    for (const { key, value } of copies.toSorted((left, right) => rank(left) - rank(right))) {
-      if (!this.write(key, value, "durable").ok) lost += 1;
-    }
-
-    if (lost === 0) return;
-    this.parts.counters.reached(limitFault("settings-lost", { count: lost }), 24 * HOUR_MS);
-  }
-
-  private closeSoon(node: NodeId): void {
-    this.later(REMOVAL_NOTICE_MS, () => this.parts.transport.close(node));
   }
 
   private leave(): void {

@@ -17,7 +17,7 @@ export const TOKEN_ROWS_MAX = 256;
 export const VISITOR_ROWS_MAX = 2_048;
 /** A longer value counts as several rows. */
 const ROW_BYTES = 512;
-/** Once this fraction of a Pi's storage is used, the rest is reserved for administrators. */
+/** Once this fraction of a Pi's space for settings is used, the rest is for administrators. */
 const FILLED_MAX = 0.85;
 
 /** Returns the author and size of an entry. Each entry is only decoded once. */
@@ -50,7 +50,7 @@ export function checkQuota(context: NodeContext, author: Author, changes: readon
   const additions = changes.filter(({ value }) => value !== undefined);
   for (const { key, value } of additions) sizes.set(key, JSON.stringify(value).length);
 
-  if (additions.some(({ key }) => ownState?.hasRoom(key, ROW_BYTES, FILLED_MAX) === false)) {
+  if (additions.some(({ key }) => !mesh.quota.hasRoom(key, ROW_BYTES, FILLED_MAX))) {
     throw new Refused(507, refusal("pi-full"));
   }
 

@@ -7,7 +7,7 @@ import type { Service } from "#base/service";
 import { messageOf, pause } from "#base/time/deadline";
 import { SECOND_MS } from "#base/time/time";
 import type { FeatureContext, TlsCredentials } from "#feature/feature";
-import { REMOVAL_NOTICE_MS } from "#mesh/driver";
+import { REMOVAL_NOTICE_MS } from "#mesh/removals";
 import { newId } from "../access/credentials.ts";
 import { certificateTable, type StoredCertificate } from "./tables.ts";
 

@@ -25,7 +25,7 @@ const SHOWN_MS = DAY_MS;
 export const REFUSAL_SLOTS = 100;
 /** No device's ID looks like these keys. */
 const SLOT_KEYS = Array.from({ length: REFUSAL_SLOTS }, (_, index) => `#${index}`);
-/** A Pi that has used this fraction of its storage keeps the rest for data. */
+/** A Pi that has used this fraction of its space for reports keeps the rest for data. */
 const FILLED_MAX = 0.5;
 
 type RefusalRow = ReturnType<typeof refusedValueTable.rows>[number];
@@ -42,7 +42,10 @@ export function noteRefusal(context: NodeContext, { sensor, kind, reason }: Refu
 }
 
 /** Returns the subject's own slot, a free one or the oldest one, unless it was just written. */
-function chooseSlot({ replica, self, clock }: NodeContext, subject: string): string | undefined {
+function chooseSlot(
+  { replica, self, clock, mesh }: NodeContext,
+  subject: string,
+): string | undefined {
   const state = replica.state(self);
   const rows = refusedValueTable.rowsIn(state);
   const keyIfDue = (row: RefusalRow | undefined) =>
@@ -51,9 +54,9 @@ function chooseSlot({ replica, self, clock }: NodeContext, subject: string): str
   if (own !== undefined) return keyIfDue(own);
 
   const taken = new Set(rows.map(({ key }) => key));
-  const mayAddSlot = (state?.filled ?? 0) < FILLED_MAX;
-  const exists = (key: string) => replica.get(self, refusedValueTable.entryKey(key)) !== undefined;
-  const free = SLOT_KEYS.find((key) => !taken.has(key) && (mayAddSlot || exists(key)));
+  const hasRoom = (key: string) =>
+    mesh.quota.hasRoom(refusedValueTable.entryKey(key), 0, FILLED_MAX);
+  const free = SLOT_KEYS.find((key) => !taken.has(key) && hasRoom(key));
   return free ?? keyIfDue(rows.sort((left, right) => left.heardMs - right.heardMs)[0]);
 }
 

@@ -129,7 +129,7 @@ export class MeshStatus implements Service {
     if (mesh.storeFailure) faults.push(fault("store-failing", { reason: mesh.storeFailure }));
 
     const entries = replica.state(self)?.held.size ?? 0;
-    if (mesh.isFull) faults.push(fault("store-full", { entries }));
+    if (mesh.quota.isFull) faults.push(fault("store-full", { entries }));
 
     const { movedAside } = store.state();
     if (movedAside) faults.push(fault("file-damaged", { file: movedAside }));

@@ -28,8 +28,8 @@ export interface TermChange {
 const CHANGE_BYTES = 20;
 const CHANGES_MAX = Math.floor(VALUE_BYTES_MAX / CHANGE_BYTES);
 /**
- * The table's limits leave two thirds of a Pi's entry quota and half of its byte quota for other
- * tables. They are enough for 320 rooms.
+ * The table's limits leave most of a Pi's space for reports to other tables. They are enough for
+ * 320 rooms.
  */
 const ROWS_MAX = 1_300;
 const TABLE_BYTES_MAX = 512 * 1_024;

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
+import { ENTRIES_PER_ORIGIN_MAX } from "#mesh/protocol/replica/origin-limits";
 import { revokedTokenTable } from "#office/access/tables";
 import type { SimHost } from "../../simulator/host.ts";
 import { World } from "../../simulator/world.ts";
@@ -13,10 +14,10 @@ test("a full node refuses writes instead of losing stored ones, and can still de
       const key = `${prefix}/${count}`;
       if (writer.write(key, "v", durability) === "refused") return;
       accepted.push(key);
-      assert.ok(count < 5_000, "no limit");
+      assert.ok(count < ENTRIES_PER_ORIGIN_MAX, "no limit");
     }
   };
-  fill("device", "batched");
+  fill("unreached", "batched");
   const devices = accepted.length;
   fill("target", "durable");
   assert.ok(accepted.length > devices + 500, "people can still set targets");

@@ -205,7 +205,7 @@ test("an origin can't exceed its budget, and the others are not affected", () =>
   const quiet = new Site(4, "quiet");
   bench.gossip([...rowsOf(flooder), ...rowsOf(quiet)]);
   const write = (site: Site, key: string) => bench.gossip(site.write(key, utf8("v"), 20));
-  for (let count = 0; count < 1_200; count++) {
+  for (let count = 0; count < 3_000; count++) {
     const ten = Array.from({ length: 10 }, (_, at) => flooder.write(`k ${at}`, utf8("v"), 20));
     bench.gossip(ten.flat());
     bench.settle();
@@ -235,8 +235,8 @@ test("all nodes keep the same entries of an origin that exceeds its limits", () 
     ).flat();
   for (const written of [
     writeMany(site, ENTRIES_PER_ORIGIN_MAX + 300),
-    writeMany(site, 400, 8_000),
-    sized(1_000),
+    writeMany(site, 1_400, 8_000),
+    sized(3_000),
   ]) {
     const entries = [...startEntries, ...written];
     const digests = [entries, [...entries].reverse()].map((order) => {

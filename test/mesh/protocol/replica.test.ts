@@ -75,7 +75,7 @@ test("a node whose clock went back during a restart still stamps its writes in o
 
 test("only current values count towards a node's quota, after overwrites and restarts", () => {
   const { writer, write } = writerAndReader();
-  const filled = () => writer.replica.state(writer.id)?.filled ?? assert.fail();
+  const filled = () => writer.replica.state(writer.id)?.usage.bytes ?? assert.fail();
   write("a".repeat(10_000));
   const withOneValue = filled();
 

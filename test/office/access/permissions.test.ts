@@ -8,9 +8,10 @@ import { phoneTable } from "#office/network/tables";
 import { phoneChange } from "#office/people/changes";
 import { targetChange } from "#office/rooms/changes";
 import { roomTable, targetTable } from "#office/rooms/tables";
+import { fill } from "#test/support/full-pi";
 import { FakeLan } from "../../support/fakes/lan.ts";
 import { MemoryOffice, type MemoryPi, type Sender } from "../../support/memory-office.ts";
-import { fill, onePi, outcomeOf, SET_TARGET, VISITOR } from "./small-office.ts";
+import { onePi, outcomeOf, SET_TARGET, VISITOR } from "./small-office.ts";
 
 const TARGET = targetChange("lab", "temperature", 21, null);
 const ANA = { mac: "3c:22:fb:01:02:03", ip: "10.0.0.50" };

@@ -3,8 +3,9 @@ import test from "node:test";
 import { TOKEN_ROWS_MAX, VISITOR_ROWS_MAX } from "#office/access/quotas";
 import { targetChange } from "#office/rooms/changes";
 import { targetTable } from "#office/rooms/tables";
+import { fill } from "#test/support/full-pi";
 import { limitFaultsOf } from "../../support/problems.ts";
-import { fill, onePi, VISITOR } from "./small-office.ts";
+import { onePi, VISITOR } from "./small-office.ts";
 
 const target = (room: string) => targetChange(room, "temperature", 21, null);
 

@@ -3,12 +3,12 @@ import test from "node:test";
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
 import type { AccessDocument, NewSessionDocument, SessionDocument } from "#office/access/schemas";
 import { sessionTable } from "#office/access/tables";
+import { fill } from "#test/support/full-pi";
 import type { Bearer } from "../../support/memory-office.ts";
 import {
   accepts,
   agreed,
   assertAccess,
-  fill,
   NEW_PASSWORD,
   onePi,
   PASSWORD,

@@ -68,13 +68,3 @@ export async function assertAccess(
 export function resetPassword(pi: MemoryPi, { id }: { readonly id: string }, sender?: Sender) {
   return pi.call(`PUT /v1/administrators/${id}/password`, { password: NEW_PASSWORD }, sender);
 }
-
-/** Writes entries until a Pi has filled this fraction of its storage, or refuses more settings. */
-export function fill({ context: { mesh, replica, self } }: MemoryPi, fraction = 1): void {
-  let count = 0;
-  for (const bytes of [7_000, 1]) {
-    while ((replica.state(self)?.filled ?? 0) < fraction) {
-      if (!mesh.write(`filler/${count++}`, new Uint8Array(bytes), "durable").ok) break;
-    }
-  }
-}

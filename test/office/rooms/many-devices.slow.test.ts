@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { QUOTAS } from "#mesh/protocol/replica/origin-limits";
+import { FORMER_LIMITS } from "#mesh/protocol/replica/origin-limits";
+import { QUOTAS } from "#mesh/quota";
 import { deviceTable, sampleTable } from "#office/devices/tables";
 import type { HistoryDocument } from "#office/history/schemas";
 import { roomsFeature } from "#office/rooms/feature";
@@ -13,7 +14,9 @@ for (const pis of [8, 200]) {
     assert.equal([...office.index.all()].length, 3_000);
     assert.deepEqual([...office.limits], []);
     const { replica, self } = office.main;
-    assert.ok((replica.state(self)?.filled ?? 1) < QUOTAS.measurements / 2);
+    const { entries, bytes } = replica.state(self)?.usage ?? assert.fail();
+    const filled = Math.max(entries / FORMER_LIMITS.entries, bytes / FORMER_LIMITS.bytes);
+    assert.ok(filled < QUOTAS.batched / 2);
 
     const computedAfter = (change: () => void) => {
       const before = new Set(office.rooms());

@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { MINUTE_MS } from "#base/time/time";
+import { tables } from "#daemon/features";
 import { BY_MQTT } from "#feature/author";
 import type { FeatureContext } from "#feature/feature";
-import { QUOTAS } from "#mesh/protocol/replica/origin-limits";
+import { QUOTAS, Quota } from "#mesh/quota";
 import { OfficeTime } from "#office/nodes/office-clock";
 import { roomChange } from "#office/rooms/changes";
 import { CurrentRooms } from "#office/rooms/current-rooms";
@@ -56,7 +57,8 @@ test("changing one of 600 targets only recomputes that target and its room", () 
   );
 });
 
-test("the settings of 200 rooms take less than a third of one Pi's quota", () => {
+test("the settings of 200 rooms take less than a ninth of one Pi's quota", () => {
   const { site } = largeOffice();
-  assert.ok(site.replica.state(site.self)?.hasRoom("new", 1, QUOTAS.settings / 3));
+  const quota = new Quota(site.replica, site.self, tables);
+  assert.ok(quota.hasRoom(placeTable.entryKey("new"), 1, QUOTAS.durable / 9));
 });

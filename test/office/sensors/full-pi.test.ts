@@ -1,12 +1,14 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
-import { ENTRIES_PER_ORIGIN_MAX, QUOTAS } from "#mesh/protocol/replica/origin-limits";
+import { POOL_LIMITS } from "#mesh/protocol/replica/origin-limits";
+import { QUOTAS } from "#mesh/quota";
 import type { AlertDocument } from "#office/alerts/schemas";
 import { noteRefusal, REFUSAL_SLOTS } from "#office/devices/refused-values";
 import type { DeviceDocument } from "#office/devices/schemas";
 import { unreachedTable } from "#office/devices/tables";
 import type { RoomDocument } from "#office/rooms/schemas";
+import { fill } from "#test/support/full-pi";
 import { MemoryOffice, type MemoryPi } from "#test/support/memory-office";
 
 async function startPi(context: TestContext) {
@@ -28,9 +30,11 @@ function countEntries({ context }: MemoryPi): number {
 }
 
 function addEntries({ context }: MemoryPi, count: number): void {
-  for (let index = 0; index < count; index++) {
-    if (!unreachedTable.set(context, `filler-${index}`, { isUnreached: 1 }).ok) return;
-  }
+  context.mesh.writeTogether(() => {
+    for (let index = 0; index < count; index++) {
+      if (!unreachedTable.set(context, `filler-${index}`, { isUnreached: 1 }).ok) return;
+    }
+  });
 }
 
 function refuseMany({ context }: MemoryPi): void {
@@ -62,12 +66,8 @@ test("a full Pi hears the sensors that it stores, and only refuses new ones", as
 test("a stored sensor is heard when large entries have filled the Pi", async (context) => {
   const { pi } = await startPi(context);
   await pi.call("POST /v1/readings", { sensor: "floor", temperature: 21 });
-  let count = 0;
-  for (const bytes of [4_000, 1]) {
-    const value = new Uint8Array(bytes);
-    while (pi.context.mesh.write(`filler/${count}`, value, "durable").ok) count += 1;
-  }
-  assert.ok(countEntries(pi) < QUOTAS.settings * ENTRIES_PER_ORIGIN_MAX);
+  fill(pi);
+  assert.ok(countEntries(pi) < QUOTAS.durable * POOL_LIMITS.reports.entries);
 
   await pi.call("POST /v1/readings", { sensor: "floor", leak: true });
   const { readings } = await pi.call<RoomDocument>("GET /v1/rooms/lab");
@@ -88,7 +88,7 @@ test("refusals reuse a fixed number of entries", async (context) => {
 
 test("refusals add no entries to a Pi that is running out of space", async (context) => {
   const { pi } = await startPi(context);
-  addEntries(pi, 2_500);
+  addEntries(pi, 0.6 * POOL_LIMITS.reports.entries);
   const before = countEntries(pi);
   refuseMany(pi);
   assert.equal(countEntries(pi), before);

@@ -6,7 +6,8 @@ import type { World } from "../world.ts";
 import { at, expect, type Scenario, settledOffice, whole, within } from "./scenario.ts";
 
 const HOSTS = 20;
-const FLOOD_MS = 3 * SECOND_MS;
+/** The flood lasts until it has exceeded the storage limits and the initial burst of an origin. */
+const FLOOD_MS = 16 * SECOND_MS;
 /** Pause between two batches of the flood, and entries per batch: 2,000 entries per second. */
 const BATCH_MS = 50;
 const BATCH = 100;
@@ -39,8 +40,8 @@ function flood(
   const [flooder, ...others] = hosts as [SimHost, ...SimHost[]];
   const calmMs = othersWrite(world, others);
   // A node with a bug ignores the limits that it should keep to.
-  const own = flooder.process?.replica.state(flooder.id);
-  if (own !== undefined) own.hasRoom = () => true;
+  const quota = flooder.process?.node.quota;
+  if (quota !== undefined) quota.hasRoom = () => true;
   const endMs = world.scheduler.nowMs + FLOOD_MS;
   let written = 0;
   const writeBatch = () => {

@@ -37,8 +37,8 @@ export const NODE_MISTAKES: readonly NamedMistake[] = [
   },
   {
     name: "the connection of a removed node stays open",
-    file: "driver.ts",
-    from: "this.closeSoon(peer);",
+    file: "removals.ts",
+    from: "closeSoon(peer);",
     to: "void peer;",
   },
   {

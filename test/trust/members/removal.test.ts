@@ -5,6 +5,7 @@ import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { JSON_BYTES_MAX } from "#mesh/tables/lww-map-write";
 import { deviceTable } from "#office/devices/tables";
 import { removedPiTable, STAYING_MAX } from "#office/nodes/tables";
+import { fill } from "#test/support/full-pi";
 import type { JoinCodeDocument } from "#trust/members/schemas";
 import { idSuffix } from "#trust/members/tables";
 import type { MemoryPi } from "../../support/memory-office.ts";
@@ -154,14 +155,7 @@ test("a Pi whose quota is full can still revoke, remove a Pi, and keep that Pi's
   await office.agree([full, old]);
   await old.stop();
 
-  for (const length of [8_000, 400, 1]) {
-    const value = new Uint8Array(length);
-    for (
-      let index = 0;
-      full.context.mesh.write(`fill/${length}/${index}`, value, "durable").ok;
-      index++
-    );
-  }
+  fill(full);
   await assert.rejects(newCode(full), { status: 507 });
 
   await full.call(`DELETE /v1/tokens/${mine.id}`);

@@ -93,6 +93,8 @@ export class AntiEntropy {
   /** The peers whose last vector showed entries that this node wrote but has lost. */
   private readonly peersWithOurLostEntries = new Set<NodeId>();
   private readonly rechecks = new Map<NodeId, Recheck>();
+  /** How many vectors of each connected peer we have answered. */
+  private readonly answerCounts = new Map<NodeId, number>();
   /** The first vector that a peer sent, until this node has all of its entries. */
   private firstVector: Vector | "reached" | undefined;
 
@@ -170,7 +172,9 @@ export class AntiEntropy {
     const theirs = new Map(rows.map((row) => [row.origin, row]));
     if (!this.hasSynchronised()) this.firstVector ??= theirs;
 
-    const { deltas, rest } = deltasFor(this.replica, theirs, this.parameters.syncBytesMax);
+    const turn = this.answerCounts.get(peer) ?? 0;
+    this.answerCounts.set(peer, turn + 1);
+    const { deltas, rest } = deltasFor(this.replica, theirs, this.parameters.syncBytesMax, turn);
     const effects: OverlayEffect[] = deltas.map((delta, index) => {
       const last = index === deltas.length - 1;
       const message = { type: "delta", ...delta, rest: last ? rest : "none" } as const;
@@ -248,6 +252,7 @@ export class AntiEntropy {
   connectionDown(peer: NodeId): void {
     this.waiting.delete(peer);
     this.backlogs.delete(peer);
+    this.answerCounts.delete(peer);
     this.peersWithOurLostEntries.delete(peer);
     if (this.transferPeer === peer) this.transferPeer = undefined;
   }

@@ -1,30 +1,40 @@
-// The storage limits and quotas of each origin. Every node keeps all entries in memory, so a single
-// faulty node must not be able to fill up the others.
+// The storage limits of each origin. Every node keeps all entries in memory, so a single faulty
+// node must not be able to fill up the others. `mesh/quota.ts` keeps a node within these limits.
 //
 // An origin is the node that wrote an entry, and an incarnation is one series of its writes.
 
 import type { Entry } from "./entry.ts";
 import { INCARNATION_KEY } from "./incarnation-start.ts";
 
-/**
- * The maximum number of keys per origin. One Pi must be able to list every host in a large office.
- */
-export const ENTRIES_PER_ORIGIN_MAX = 4_096;
-/** The maximum size of an origin's entries, including signatures. This is 0.5 KiB per key. */
-export const ORIGIN_BYTES_MAX = 2 * 1024 * 1024;
+/** A number of keys, and the size of their entries including signatures. */
+export interface Space {
+  readonly entries: number;
+  readonly bytes: number;
+}
+
+const MIB = 1024 * 1024;
 
 /**
- * The fraction of these limits up to which a node can write each kind of data. Measurements can't
- * use up the space for settings, and settings can't use up the space for revocations, so even a
- * full node can still revoke access. The entries of sensors that a node already stores may grow a
- * little further than settings, so that a full node still hears those sensors.
+ * The two parts of an origin's space, each with 0.5 KiB per key.
+ *
+ * - "settings" holds the LWW maps, which people edit. The largest office that we recommend needs
+ *   about 5,000 keys and 3 MiB. The rest is for years of edits, because a deleted row keeps its key.
+ * - "reports" holds what a Pi writes itself, such as readings, relay states, hosts and alerts. The
+ *   audit log and the history of the settings are here too, and have limits of their own, which
+ *   together come to less than a third of the pool.
  */
-export const QUOTAS = {
-  measurements: 0.75,
-  settings: 0.97,
-  storedSensors: 0.98,
-  revocations: 1,
-} as const;
+export const POOL_LIMITS = {
+  settings: { entries: 12_288, bytes: 6 * MIB },
+  reports: { entries: 8_192, bytes: 4 * MIB },
+} as const satisfies Record<string, Space>;
+export type Pool = keyof typeof POOL_LIMITS;
+
+/** The limits that we enforce for other origins. Only the writer needs to know a key's pool. */
+export const ENTRIES_PER_ORIGIN_MAX = POOL_LIMITS.settings.entries + POOL_LIMITS.reports.entries;
+export const ORIGIN_BYTES_MAX = POOL_LIMITS.settings.bytes + POOL_LIMITS.reports.bytes;
+
+/** The limits that version 0.9.0 and earlier enforce, for all of an origin's entries together. */
+export const FORMER_LIMITS: Space = { entries: 4_096, bytes: 2 * MIB };
 
 export function bytesOf({ body, signature }: Entry): number {
   return body.length + signature.length;

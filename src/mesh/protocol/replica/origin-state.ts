@@ -26,7 +26,7 @@ import {
   type IncarnationStart,
   mergedBy,
 } from "./incarnation-start.ts";
-import { KeysByTable } from "./keys-by-table.ts";
+import { KeysByTable, tableNameOf } from "./keys-by-table.ts";
 import { type Interval, Intervals, MERGED_RANGES_MAX, MergedWrites } from "./merged-writes.ts";
 import {
   bytesOf,
@@ -34,6 +34,7 @@ import {
   ORIGIN_BYTES_MAX,
   ORIGIN_WEIGHT_MAX,
   SortedEntries,
+  type Space,
   weightOf,
 } from "./origin-limits.ts";
 
@@ -134,6 +135,7 @@ export class OriginState {
   private merged = new MergedWrites();
   private removedRows: string[] = [];
   private bytes = 0;
+  private readonly bytesByTable = new Map<string, number>();
   private newestMs: Millis | undefined;
 
   /** Calls `onChange` with each key whose current entry changes or is removed. */
@@ -221,20 +223,21 @@ export class OriginState {
     return entry?.dot.seq === dot.seq ? entry : undefined;
   }
 
-  /**
-   * Checks whether the origin can write a value of `valueBytes` bytes without exceeding `quota`,
-   * which is a fraction of its limits (see `QUOTAS`).
-   */
-  hasRoom(key: string, valueBytes: number, quota: number): boolean {
-    const held = this.held.get(key);
-    const moreBytes = valueBytes - (held?.entry.value?.length ?? 0);
-    const fitsEntryLimit = held !== undefined || this.held.size < quota * ENTRIES_PER_ORIGIN_MAX;
-    return fitsEntryLimit && (moreBytes <= 0 || this.bytes + moreBytes <= quota * ORIGIN_BYTES_MAX);
+  /** How much of its space this origin uses. */
+  get usage(): Space {
+    return { entries: this.held.size, bytes: this.bytes };
   }
 
-  /** The fraction of its limits that this origin uses, from 0 to 1. */
-  get filled(): number {
-    return Math.max(this.held.size / ENTRIES_PER_ORIGIN_MAX, this.bytes / ORIGIN_BYTES_MAX);
+  /** Returns the part of `usage` that belongs to some of the tables. */
+  usageOf(isIncluded: (table: string) => boolean): Space {
+    let entries = 0;
+    let bytes = 0;
+    for (const [table, tableBytes] of this.bytesByTable) {
+      if (!isIncluded(table)) continue;
+      entries += this.keys.of(table).size;
+      bytes += tableBytes;
+    }
+    return { entries, bytes };
   }
 
   /** The estimated memory use of this origin's entries, in bytes. */
@@ -290,7 +293,7 @@ export class OriginState {
   remove(row: string, key: string): void {
     const removed = this.rows.get(row);
     if (removed !== undefined) {
-      this.bytes -= bytesOf(removed.entry);
+      this.countBytes(key, -bytesOf(removed.entry));
       this.incarnations.get(removed.entry.dot.incarnation)?.sorted?.set(key, undefined);
     }
     this.rows.delete(row);
@@ -530,7 +533,7 @@ export class OriginState {
   private storeRow(row: Row): boolean {
     const { name, entry } = row;
     const older = this.rows.get(name);
-    this.bytes += bytesOf(entry) - (older === undefined ? 0 : bytesOf(older.entry));
+    this.countBytes(entry.key, bytesOf(entry) - (older === undefined ? 0 : bytesOf(older.entry)));
     this.rows.set(name, row);
     this.incarnations.get(entry.dot.incarnation)?.sorted?.set(entry.key, entry);
     const current = this.held.get(entry.key)?.entry;
@@ -542,6 +545,14 @@ export class OriginState {
     if (current === undefined) this.keys.add(entry.key);
     this.noteChange(entry.key);
     return true;
+  }
+
+  private countBytes(key: string, addedBytes: number): void {
+    this.bytes += addedBytes;
+    const table = tableNameOf(key);
+    const tableBytes = (this.bytesByTable.get(table) ?? 0) + addedBytes;
+    if (tableBytes === 0) this.bytesByTable.delete(table);
+    else this.bytesByTable.set(table, tableBytes);
   }
 
   private noteChange(key: string): void {

@@ -27,6 +27,12 @@ import type { Replica } from "./replica.ts";
  */
 export const ROW_DIGEST_BYTES = 8;
 
+/**
+ * The most bytes that one answer sends of an origin that must be sent in full. A connection is
+ * closed if 1 MiB is waiting to be sent, and an origin can be several times as large.
+ */
+const RESENT_BYTES_MAX = 512 * 1024;
+
 /** The order in which an origin's entries are sent. See `rank`. */
 const RANK = { incarnationStart: 0, current: 1, otherIncarnation: 2 };
 
@@ -76,12 +82,14 @@ export function vectorOf(replica: Replica): Vector {
 /**
  * Returns the entries that a peer with the vector `theirs` is missing, up to roughly `bytesMax`
  * bytes. If not everything fits, `rest` is "more". A truncated delta has a shorter range, so that
- * the peer can request the remainder.
+ * the peer can request the remainder. `turn` must increase by one with each answer to the same peer
+ * (see `selectPortion`).
  */
 export function deltasFor(
   replica: Replica,
   theirs: Vector,
   bytesMax: number,
+  turn = 0,
 ): { readonly deltas: readonly Delta[]; readonly rest: "more" | "none" } {
   const deltas: Delta[] = [];
   let bytesLeft = bytesMax;
@@ -106,8 +114,9 @@ export function deltasFor(
   for (const state of states.filter(hasConflict)) {
     if (bytesLeft <= 0) return { deltas, rest: "more" };
     const all = [...state.rows.values()].map(({ entry }) => entry);
-    deltas.push(...allDeltasOf(state, all, bytesMax));
-    for (const entry of all) bytesLeft -= bytesOf(entry);
+    const portion = selectPortion(allDeltasOf(state, all, bytesMax), bytesMax, turn);
+    deltas.push(...portion);
+    for (const entry of portion.flatMap(({ entries }) => entries)) bytesLeft -= bytesOf(entry);
   }
   return { deltas, rest: "none" };
 }
@@ -139,9 +148,18 @@ function differsAtSamePosition(replica: Replica, state: OriginState, row: Vector
 }
 
 /**
- * Splits all entries of an origin into deltas of up to `bytesMax` bytes. They are all sent at once.
- * The receiver's position doesn't change, so if we stopped early, it couldn't ask for the rest, and
- * would get the same first part every time.
+ * Returns as many of an origin's deltas as one answer can carry, which is usually all of them. The
+ * receiver's position doesn't change, so it can't ask for the rest. Each turn therefore sends the
+ * next portion, and the nodes keep comparing until their digests are equal.
+ */
+function selectPortion(all: readonly Delta[], bytesMax: number, turn: number): readonly Delta[] {
+  const size = Math.max(1, Math.floor(RESENT_BYTES_MAX / bytesMax));
+  const first = (turn % Math.ceil(all.length / size)) * size;
+  return all.slice(first, first + size);
+}
+
+/**
+ * Splits all entries of an origin into deltas of up to `bytesMax` bytes.
  *
  * Each delta carries a range within one incarnation, so that a node that has lost its files can
  * distinguish overwritten entries from missing ones.

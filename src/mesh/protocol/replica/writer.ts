@@ -24,6 +24,7 @@ import {
   nextIncarnation,
 } from "./incarnation-start.ts";
 import { MergedWrites } from "./merged-writes.ts";
+import { POOL_LIMITS } from "./origin-limits.ts";
 import type { HeldEntry, OriginState } from "./origin-state.ts";
 import type { Replica } from "./replica.ts";
 
@@ -32,6 +33,11 @@ import type { Replica } from "./replica.ts";
  * incarnation without them.
  */
 export const DELETED_KEYS_MAX = 64;
+/**
+ * More tombstones than this are too many, however many live keys there are. On a node with many
+ * settings, the tombstones of its hosts would otherwise use up the space for its readings.
+ */
+export const DELETED_KEYS_CEILING = POOL_LIMITS.reports.entries / 4;
 
 export interface WriterOptions {
   readonly self: NodeId;
@@ -135,6 +141,7 @@ export class EntryWriter {
       clone: this.hasClone ? 1 : undefined,
       merged: merged.ranges(),
       mergedUpTo: merged.completeUpTo.incarnation === 0 ? undefined : merged.completeUpTo,
+      pools: 1,
     });
     return [{ key: INCARNATION_KEY, value: start, written: undefined }, ...copies].map((copy) => {
       const entry = this.sign(copy.key, copy.value, wallMs, copy.written);
@@ -249,7 +256,7 @@ export class EntryWriter {
       if (entry.value === undefined) deleted += 1;
       else live += 1;
     }
-    return deleted > Math.max(DELETED_KEYS_MAX, live);
+    return deleted > Math.max(DELETED_KEYS_MAX, Math.min(live, DELETED_KEYS_CEILING));
   }
 }
 

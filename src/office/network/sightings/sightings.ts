@@ -20,6 +20,7 @@ import { orRefuse, Refused } from "#feature/operation";
 import type { LocalNetworks } from "#firmware-bridge/network/port";
 import { compareTexts } from "#mesh/protocol/crdt/lattice";
 import { VALUE_BYTES_MAX } from "#mesh/protocol/replica/entry";
+import { QUOTAS } from "#mesh/quota";
 import { officeWallMs } from "../../nodes/office-clock.ts";
 import { settingsFeature } from "../../settings/feature.ts";
 import type { HostView } from "../mac-to-ip-map.ts";
@@ -47,8 +48,6 @@ const REPORTER_HOSTS_MAX = 1_500;
 /** All reporters share this many hosts, but each one may always have `REPORTER_HOSTS_MIN`. */
 const OFFICE_HOSTS_MAX = 3_000;
 const REPORTER_HOSTS_MIN = 100;
-/** Reports are refused above this fraction of a Pi's quota. Sensors and settings need the rest. */
-const QUOTA_USED_MAX = 0.75;
 /** The time that one report may spend on looking up manufacturers. */
 const MAKERS_MS_MAX = SECOND_MS;
 /** The rate limit for the rows that this Pi writes for all reporters. */
@@ -220,11 +219,11 @@ export class Sightings implements Service {
    * full.
    */
   private reserveRows(reporter: string, rows: number): void {
-    const { replica, self, clock } = this.context;
+    const { mesh, clock } = this.context;
 
     // No group has this number, so this asks whether there is space for an additional row.
     const newRow = reportedHostsTable.entryKey({ reporter, group: HOST_GROUPS });
-    if (replica.state(self)?.hasRoom(newRow, VALUE_BYTES_MAX, QUOTA_USED_MAX) === false) {
+    if (!mesh.quota.hasRoom(newRow, VALUE_BYTES_MAX, QUOTAS.batched)) {
       throw new Refused(
         507,
         "This Pi doesn't have space for more hosts. Send your reports to another Pi.",
