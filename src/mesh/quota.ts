@@ -87,7 +87,7 @@ export class Quota {
     const total = this.replica.state(this.self)?.usage ?? NOTHING;
     // The former limits are lower than those of either pool, so nearly every node can stop here.
     if (fitsInto(FORMER_LIMITS, total, added, quota)) return true;
-    if (this.keepsFormerLimits(total)) return false;
+    if (this.keepsFormerLimits()) return false;
     return fitsInto(POOL_LIMITS[pool], this.usageOf(pool), added, quota);
   }
 
@@ -96,8 +96,8 @@ export class Quota {
    * limits. If we are already beyond them when such a node appears, refusing our writes wouldn't
    * complete its copy, and would only silence this node.
    */
-  private keepsFormerLimits({ entries, bytes }: Space): boolean {
-    if (entries > FORMER_LIMITS.entries || bytes > FORMER_LIMITS.bytes) return false;
+  private keepsFormerLimits(): boolean {
+    if (this.replica.state(this.self)?.exceedsFormerLimits()) return false;
 
     return [...this.replica.origins()].some(({ held }) => {
       const start = held.get(INCARNATION_KEY);

@@ -6,6 +6,7 @@ import { existsSync, readFileSync } from "node:fs";
 import SQLite, { type Database } from "better-sqlite3";
 import { headerVersion, repairWriteVersion } from "./header.ts";
 import {
+  LARGE_ORIGIN_VERSION,
   migrate,
   repairVersion,
   STATE_STEPS,
@@ -52,7 +53,7 @@ export class NewerSchema extends Error {}
  * Opens and checks the database at `path`. The file must exist, and must be empty if `age` is
  * "new". Throws `Damage`, `NewerSchema` or an SQLite error, and leaves nothing open in that case.
  *
- * `steps` are the migrations, so their number is the current schema version.
+ * `steps` are the migrations, so their number is the highest schema version.
  */
 export function connect(
   path: string,
@@ -116,10 +117,11 @@ function check(db: Database): void {
 }
 
 function updateSchema(db: Database, version: number, steps: readonly Step[]): void {
-  if (version === steps.length) return;
-
   refuseNewer(version, steps.length);
-  migrate(db, steps);
+  const dueSteps = steps.length === LARGE_ORIGIN_VERSION ? steps.slice(0, -1) : steps;
+  if (version >= dueSteps.length) return;
+
+  migrate(db, dueSteps);
   // Run a checkpoint, so that `headerVersion` can read the new version without the WAL.
   db.pragma("wal_checkpoint(TRUNCATE)");
 }

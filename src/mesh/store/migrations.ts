@@ -39,9 +39,16 @@ export const STATE_STEPS: readonly Step[] = [
    ) STRICT, WITHOUT ROWID;
    CREATE TABLE meta (key TEXT PRIMARY KEY, value TEXT NOT NULL, sum INTEGER NOT NULL)
      STRICT, WITHOUT ROWID;`,
+  "",
 ];
 
-export const SCHEMA_VERSION = STATE_STEPS.length;
+/**
+ * The version whose step changes no table, and only keeps version 0.9.0 from opening the database.
+ * That version would drop the entries of an origin beyond `FORMER_LIMITS`. If they were its own, it
+ * would delete them on every Pi. The step waits until there is such an origin, so that the Pis of a
+ * smaller office can still roll back.
+ */
+export const LARGE_ORIGIN_VERSION = 2;
 
 /**
  * Every step after the first records its version in this table. This lets us distinguish a database

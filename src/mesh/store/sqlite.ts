@@ -16,7 +16,7 @@ import { connect, type StoreConnection } from "./connection.ts";
 import { copyDatabase } from "./copy.ts";
 import { codeOf, failureOf, invalidatesConnection } from "./failure.ts";
 import { acquireLock, type Lock } from "./lock.ts";
-import { SCHEMA_VERSION } from "./migrations.ts";
+import { migrate, STATE_STEPS, schemaVersion } from "./migrations.ts";
 import type {
   Batch,
   Copyable,
@@ -91,6 +91,7 @@ export class SqliteStore implements Store, Copyable {
       if (this.status === "invalid") this.reopen();
 
       this.setDurability(durability);
+      if (batch.hasLargeOrigin) migrate(this.connection.db, STATE_STEPS);
       const changes = this.connection.rows.changes();
       this.connection.rows.commit(batch);
       if (removesData(batch)) this.hasDeletedDataInLog = true;
@@ -156,7 +157,8 @@ export class SqliteStore implements Store, Copyable {
 
   /** Makes SQLite write to the disk without changing any data. */
   private forceWrite(): void {
-    this.connection.db.pragma(`user_version = ${SCHEMA_VERSION}`);
+    const { db } = this.connection;
+    db.pragma(`user_version = ${schemaVersion(db)}`);
   }
 
   /** Truncates the WAL to remove deleted data. If this fails, the next durable commit retries. */

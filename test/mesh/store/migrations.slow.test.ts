@@ -115,13 +115,28 @@ test("a schema number that does not match the tables is corrected", (t) => {
     assert.deepEqual(opened.value.load(), snapshot, `schema ${number}`);
     opened.value.close();
     assert.match(JSON.stringify(logged), /^\[\["error","repaired the database's damaged schema/);
-    assert.equal(readFileSync(path).readInt32BE(60), STATE_STEPS.length);
+    assert.equal(readFileSync(path).readInt32BE(60), 1);
   }
   upgrade(path);
   const newer = new SQLite(path);
   newer.pragma("user_version = 1");
   newer.close();
   assertRefused(path);
+});
+
+test("version 0.9.0 can open a database until it holds a large origin", (t) => {
+  const path = join(tempFolder(t), "state.db");
+  const snapshot = makeStore(path);
+  const openAsFormerVersion = () => connect(path, "old", STATE_STEPS.slice(0, 1)).db.close();
+  openAsFormerVersion();
+
+  const opened = openStore(path, silentLog);
+  assert.ok(opened.ok);
+  assert.ok(opened.value.commit({ hasLargeOrigin: true }, "durable").ok);
+  opened.value.close();
+
+  assert.throws(openAsFormerVersion, NewerSchema);
+  assertOpens(path, snapshot, "this version");
 });
 
 test("a newer database is refused, and not changed", (t) => {
