@@ -247,7 +247,7 @@ export class OriginState {
     if (this.bytes <= FORMER_LIMITS.bytes) return false;
 
     // While the origin restarts, `bytes` counts two incarnations.
-    const heldBytes = this.held.values().reduce((sum, { entry }) => sum + bytesOf(entry), 0);
+    const heldBytes = [...this.held.values()].reduce((sum, { entry }) => sum + bytesOf(entry), 0);
     return heldBytes > FORMER_LIMITS.bytes;
   }
 
