@@ -152,6 +152,31 @@ export class ByteReader {
     throw new Malformed("a number over 8 bytes");
   }
 
+  /**
+   * Reads `count` whole numbers into the start of `target`. This is much faster than calling `varint`
+   * for each, because it handles those of up to four bytes with integer arithmetic.
+   */
+  varints(target: Float64Array, count: number): void {
+    const { bytes, end } = this;
+    let { offset } = this;
+    for (let index = 0; index < count; index++) {
+      const start = offset;
+      let value = 0;
+      let byte = 0x80;
+      for (let shift = 0; byte >= 0x80 && shift < 28 && offset < end; shift += 7) {
+        byte = bytes[offset++] as number;
+        value |= (byte & 0x7f) << shift;
+      }
+      target[index] = value;
+      if (byte < 0x80) continue;
+
+      this.offset = start;
+      target[index] = this.varint();
+      offset = this.offset;
+    }
+    this.offset = offset;
+  }
+
   block(): Uint8Array {
     const from = this.skipBlock();
     return this.bytes.subarray(from, this.offset);

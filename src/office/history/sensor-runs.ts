@@ -87,18 +87,27 @@ export function cutRuns(runs: readonly SensorRun[], fromMs: Millis, toMs: Millis
   });
 }
 
-/**
- * Returns when the last value of a bucket stops being valid, on this node's clock. Sensors only
- * report changes, so a value lasts until it is stale, its device fails or leaves the room, or an
- * excluded period begins. The bucket begins at `startMs`, and its readings end at `endMs`.
- */
-export function validUntilMs(run: SensorRun, startMs: Millis, endMs: Millis): Millis {
+/** Sensors only report changes, so a value lasts this long, unless it is interrupted. */
+export function findLifetimeMs({ holdMs }: SensorRun): Millis {
   // Rows that were imported from an export have no hold time, because they state their duration.
-  const staleMs = endMs + (run.holdMs === 0 ? 0 : freshMs(run.holdMs));
+  return holdMs === 0 ? 0 : freshMs(holdMs);
+}
+
+/** Whether `findInterruptionMs` can find anything. For most runs, it can't. */
+export function hasInterruptions({ failures, excluded, absences }: SensorRun): boolean {
+  return failures.length > 0 || excluded.length > 0 || absences.length > 0;
+}
+
+/**
+ * Returns when the last value of a bucket is interrupted, because its device fails or leaves the
+ * room, or an excluded period begins. Returns Infinity if that never happens. The bucket begins at
+ * `startMs`, and its readings end at `endMs`. All times are on the clock of the run.
+ */
+export function findInterruptionMs(run: SensorRun, startMs: Millis, endMs: Millis): Millis {
   const failureMs = run.failures.length > 0 ? nextFailureMs(run, startMs) : Infinity;
   const excludedMs = run.excluded.length > 0 ? nextExclusionMs(run, startMs) : Infinity;
   const absentMs = run.absences.length > 0 ? nextAbsenceMs(run, endMs) : Infinity;
-  return Math.max(endMs, Math.min(staleMs, failureMs, excludedMs, absentMs)) + run.shiftMs;
+  return Math.max(endMs, Math.min(failureMs, excludedMs, absentMs));
 }
 
 /** Returns when the sensor left the room after a bucket's readings, or Infinity if it didn't. */

@@ -4,9 +4,16 @@
 
 import type { Kind } from "#base/readings/kind";
 import { type Millis, SECOND_MS } from "#base/time/time";
-import { lengthOf, type SensorRun, validUntilMs } from "./sensor-runs.ts";
+import {
+  findInterruptionMs,
+  findLifetimeMs,
+  hasInterruptions,
+  lengthOf,
+  type SensorRun,
+} from "./sensor-runs.ts";
+import { bucketOf } from "./storage/bucket.ts";
 import { emptyTiming, isTimed, readTiming } from "./storage/timing.ts";
-import { countSteps, findStep, startOfStep, type TimeAxis } from "./time-axis.ts";
+import { countSteps, StepCursor, type TimeAxis } from "./time-axis.ts";
 
 export interface Axis extends TimeAxis {
   readonly kind: Kind;
@@ -50,18 +57,23 @@ export class SensorSteps {
     min: Number.NaN,
     max: Number.NaN,
   };
+  private readonly bucket = bucketOf(NEVER, Number.NaN);
   private readonly timing = emptyTiming();
   private period: ValidPeriod = { fromMs: NEVER, toMs: NEVER };
-  /** The step that was last looked up. Values arrive in order, so it is usually the next one too. */
-  private step = -1;
-  private stepFromMs: Millis = NEVER;
-  private stepToMs: Millis = NEVER;
+  private readonly cursor: StepCursor;
+  // Axes are objects of many shapes, whose fields are slow to read, so their ends are copied here.
+  private readonly fromMs: Millis;
+  private readonly toMs: Millis;
 
   /** The runs must be in the order of `sortRuns`. */
   constructor(
     private readonly axis: Axis,
     runs: readonly SensorRun[],
   ) {
+    this.cursor = new StepCursor(axis);
+    this.fromMs = axis.fromMs;
+    this.toMs = axis.toMs;
+
     const length = countSteps(axis);
     this.mean = new Float64Array(length);
     this.min = new Float64Array(length).fill(Infinity);
@@ -69,68 +81,118 @@ export class SensorSteps {
     this.validMs = new Float64Array(length);
     this.hasReading = new Uint8Array(length);
 
-    this.addRuns(runs);
+    for (const run of runs) this.addRun(run);
+    this.addValue(this.held);
     this.turnSumsIntoMeans();
   }
 
-  private addRuns(runs: readonly SensorRun[]): void {
-    for (const run of runs) {
-      for (let index = 0; index < run.buckets.length; index++) this.addBucket(run, index);
+  private addRun(run: SensorRun): void {
+    const { bucket, held, within, timing } = this;
+    const { buckets, tier, shiftMs } = run;
+    const lifetimeMs = findLifetimeMs(run);
+    const canBeInterrupted = hasInterruptions(run);
+    // An hour that was imported from an export counts the seconds that it covers.
+    const countsSeconds = run.holdMs === 0 && tier === "hour";
+    // If a heater was both on and off in an unknown order, we can't repeat its final state.
+    const { kind, stepMs } = this.axis;
+    const needsOrder = (kind === "heating" || kind === "cooling") && lengthOf(run) <= stepMs;
+    let hasLostOrder = false;
+
+    for (let index = 0; index < buckets.length; index++) {
+      buckets.copyTo(bucket, index);
+      readTiming(bucket, tier, timing);
+      const { atMs, count, min, max, sum } = bucket;
+
+      const fromMs = roundDownToSecond(atMs + shiftMs + timing.firstMs);
+      within.fromMs = fromMs;
+      within.toMs = fromMs + timing.endMs - timing.firstMs;
+      within.value = sum / count;
+      within.min = min;
+      within.max = max;
+      this.addBucket();
+
+      const endMs = atMs + timing.endMs;
+      let validToMs = endMs + lifetimeMs + shiftMs;
+      if (canBeInterrupted)
+        validToMs = Math.min(validToMs, findInterruptionMs(run, atMs, endMs) + shiftMs);
+
+      const isOrderLost = min !== max && !isTimed(bucket, tier);
+      hasLostOrder ||= isOrderLost;
+      held.value = timing.last;
+      held.fromMs = within.toMs;
+      held.toMs = isOrderLost && needsOrder ? within.toMs : validToMs;
+
+      const coveredToMs = countsSeconds
+        ? Math.min(fromMs + count * SECOND_MS, validToMs)
+        : validToMs;
+      // A reading counts even if its device failed in the same moment.
+      const toMs = Math.max(fromMs + 1, coveredToMs);
+      if (fromMs <= this.period.toMs) this.period.toMs = toMs;
+      else this.beginPeriod(fromMs, toMs);
+
+      if (tier === "raw" && !canBeInterrupted) index = this.addRestOfStep(run, index);
     }
-    this.addValue(this.held);
+    this.hasUntimedHours ||= hasLostOrder && tier === "hour";
   }
 
-  private addBucket(run: SensorRun, index: number): void {
-    const { held, within, timing } = this;
-    const { tier, shiftMs } = run;
-    const bucket = run.buckets.get(index);
-    const { atMs, count, min, max, sum } = bucket;
-    readTiming(bucket, tier, timing);
-
-    // Stored minutes know their readings to the second, and single readings must agree with them.
-    within.fromMs = Math.floor((atMs + shiftMs + timing.firstMs) / SECOND_MS) * SECOND_MS;
-    within.toMs = within.fromMs + timing.endMs - timing.firstMs;
-    within.value = sum / count;
-    within.min = min;
-    within.max = max;
-
+  /** Adds the held value until the current bucket begins, and then that bucket's readings. */
+  private addBucket(): void {
+    const { held, within } = this;
     held.toMs = Math.min(held.toMs, within.fromMs);
     if (held.fromMs < held.toMs) this.addValue(held);
     this.addReadings(within);
-    this.addValue(within);
-
-    const validToMs = validUntilMs(run, atMs, atMs + timing.endMs);
-    held.value = timing.last;
-    held.fromMs = within.toMs;
-    held.toMs = validToMs;
-    if (min !== max && !isTimed(bucket, tier)) this.noteLostOrder(run);
-
-    // An hour that was imported from an export counts the seconds that it covers.
-    const countsSeconds = run.holdMs === 0 && tier === "hour";
-    const coveredToMs = countsSeconds ? within.fromMs + count * SECOND_MS : Infinity;
-    // A reading counts even if its device failed in the same moment.
-    const toMs = Math.max(within.fromMs + 1, Math.min(coveredToMs, validToMs));
-    if (within.fromMs <= this.period.toMs) this.period.toMs = toMs;
-    else this.beginPeriod(within.fromMs, toMs);
+    if (within.fromMs < within.toMs) this.addValue(within);
   }
 
-  /** Handles a bucket that has different values, but doesn't say which of them came last. */
-  private noteLostOrder(run: SensorRun): void {
-    const { kind, stepMs } = this.axis;
-    this.hasUntimedHours ||= run.tier === "hour";
+  /**
+   * A shortcut for the single readings that follow the one at `index` in the same step and without a
+   * gap, which are most of today's. Returns the index of the last reading that has been added.
+   */
+  private addRestOfStep(run: SensorRun, index: number): number {
+    const { held, cursor } = this;
+    if (held.fromMs < this.fromMs || held.fromMs >= this.toMs) return index;
 
-    // If a heater was both on and off, we can't repeat its final state in the following steps.
-    const isOnOffState = kind === "heating" || kind === "cooling";
-    if (isOnOffState && lengthOf(run) <= stepMs) this.held.toMs = this.held.fromMs;
+    const { buckets, shiftMs } = run;
+    const { step } = cursor;
+    const lifetimeMs = findLifetimeMs(run);
+    const endMs = Math.min(cursor.toMs, this.toMs);
+    let { value, fromMs, toMs } = held;
+    let area = this.mean[step] as number;
+    let min = this.min[step] as number;
+    let max = this.max[step] as number;
+    let next = index + 1;
+
+    for (; next < buckets.length; next++) {
+      const { atMs, sum } = buckets.get(next);
+      const secondMs = roundDownToSecond(atMs + shiftMs);
+      if (secondMs >= endMs || secondMs > toMs) break;
+
+      area += value * (secondMs - fromMs);
+      value = sum;
+      fromMs = secondMs;
+      toMs = atMs + lifetimeMs + shiftMs;
+      if (value < min) min = value;
+      if (value > max) max = value;
+    }
+
+    this.mean[step] = area;
+    this.min[step] = min;
+    this.max[step] = max;
+    this.validMs[step] = (this.validMs[step] as number) + fromMs - held.fromMs;
+    this.period.toMs = Math.max(fromMs + 1, toMs);
+    held.value = value;
+    held.fromMs = fromMs;
+    held.toMs = toMs;
+    return next - 1;
   }
 
   /** Adds a value to each step that overlaps its period, weighted by the length of the overlap. */
   private addValue({ value, fromMs, toMs }: LastingValue): void {
-    const { mean, min, max, validMs } = this;
-    const endMs = Math.min(toMs, this.axis.toMs);
-    for (let atMs = Math.max(fromMs, this.axis.fromMs); atMs < endMs; atMs = this.stepToMs) {
-      const step = this.findStep(atMs);
-      const lengthMs = Math.min(endMs, this.stepToMs) - atMs;
+    const { mean, min, max, validMs, cursor } = this;
+    const endMs = Math.min(toMs, this.toMs);
+    for (let atMs = Math.max(fromMs, this.fromMs); atMs < endMs; atMs = cursor.toMs) {
+      const step = cursor.moveTo(atMs);
+      const lengthMs = Math.min(endMs, cursor.toMs) - atMs;
       mean[step] = (mean[step] as number) + value * lengthMs;
       validMs[step] = (validMs[step] as number) + lengthMs;
       if (value < (min[step] as number)) min[step] = value;
@@ -140,9 +202,9 @@ export class SensorSteps {
 
   /** Adds the range of a bucket's readings to the step in which they begin. */
   private addReadings({ fromMs, min, max }: SensorSteps["within"]): void {
-    if (fromMs < this.axis.fromMs || fromMs >= this.axis.toMs) return;
+    if (fromMs < this.fromMs || fromMs >= this.toMs) return;
 
-    const step = this.findStep(fromMs);
+    const step = this.cursor.moveTo(fromMs);
     this.hasReading[step] = 1;
     if (min < (this.min[step] as number)) this.min[step] = min;
     if (max > (this.max[step] as number)) this.max[step] = max;
@@ -151,15 +213,6 @@ export class SensorSteps {
   private beginPeriod(fromMs: Millis, toMs: Millis): void {
     this.period = { fromMs, toMs };
     this.periods.push(this.period);
-  }
-
-  private findStep(atMs: Millis): number {
-    if (atMs >= this.stepFromMs && atMs < this.stepToMs) return this.step;
-
-    this.step = findStep(this.axis, atMs);
-    this.stepFromMs = startOfStep(this.axis, this.step);
-    this.stepToMs = startOfStep(this.axis, this.step + 1);
-    return this.step;
   }
 
   private turnSumsIntoMeans(): void {
@@ -182,4 +235,9 @@ export class SensorSteps {
       mean[step] = Math.min(highest, Math.max(lowest, weighted));
     }
   }
+}
+
+/** Stored minutes know their readings to the second, and single readings must agree with them. */
+function roundDownToSecond(atMs: Millis): Millis {
+  return Math.floor(atMs / SECOND_MS) * SECOND_MS;
 }

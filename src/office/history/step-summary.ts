@@ -94,17 +94,19 @@ class StepSummary {
     if (peaks === undefined) return undefined;
 
     const { mean, coveredMs } = this.rest;
-    const { min, max } = peaks;
-    const total = { ...peaks };
+    // Both objects have the fields of a row, in its order, which keeps `addFigures` fast.
+    const { atMs, min, max } = peaks;
+    const total = { atMs, mean: peaks.mean, min, max, coveredMs: peaks.coveredMs };
+    const part = { atMs, mean: 0, min, max, coveredMs: 0 };
     for (let step = 0; step < mean.length; step++) {
-      const lengthMs = coveredMs[step] as number;
-      if (lengthMs > 0)
-        addFigures(total, { min, mean: mean[step] as number, max, coveredMs: lengthMs });
+      part.mean = mean[step] as number;
+      part.coveredMs = coveredMs[step] as number;
+      if (part.coveredMs > 0) addFigures(total, part);
     }
 
     const first = coveredMs.findIndex((lengthMs) => lengthMs > 0);
-    if (first !== -1) total.atMs = Math.min(total.atMs, startOfStep(this.steps.axis, first));
-    return total;
+    if (first !== -1) total.atMs = Math.min(atMs, startOfStep(this.steps.axis, first));
+    return { ...peaks, ...total };
   }
 
   /**

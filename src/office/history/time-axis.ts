@@ -46,3 +46,38 @@ export function startOfStep({ fromMs, stepMs, zone }: TimeAxis, step: number): M
 export function countSteps(axis: TimeAxis): number {
   return Math.max(0, findStep(axis, Math.ceil(axis.toMs) - 1) + 1);
 }
+
+/** Finds the steps of times that come mostly in order, without a division or a calendar for each. */
+export class StepCursor {
+  /** The index of the current step. At first, there is none. */
+  step = -1;
+  fromMs: Millis = -Infinity;
+  toMs: Millis = -Infinity;
+  /** The length of every step, or 0 if their lengths can differ. */
+  private readonly evenMs: Millis;
+
+  constructor(private readonly axis: TimeAxis) {
+    this.evenMs = axis.zone === undefined ? axis.stepMs : 0;
+  }
+
+  /** Moves to the step that contains a time, and returns its index. */
+  moveTo(atMs: Millis): number {
+    if (atMs < this.fromMs || atMs >= this.toMs + this.evenMs) this.jumpTo(atMs);
+    else if (atMs >= this.toMs) this.advance();
+    return this.step;
+  }
+
+  /** Moves from the current step to the next one. */
+  advance(): void {
+    this.step += 1;
+    this.fromMs = this.toMs;
+    if (this.evenMs > 0) this.toMs += this.evenMs;
+    else this.toMs = startOfStep(this.axis, this.step + 1);
+  }
+
+  private jumpTo(atMs: Millis): void {
+    this.step = findStep(this.axis, atMs);
+    this.fromMs = startOfStep(this.axis, this.step);
+    this.toMs = startOfStep(this.axis, this.step + 1);
+  }
+}

@@ -5,7 +5,7 @@ import { DAY_MS, MINUTE_MS, type Millis } from "#base/time/time";
 import type { HistoryRow } from "../history/chart-steps.ts";
 import type { Span } from "../history/charts.ts";
 import { historyFeature } from "../history/feature.ts";
-import { addToSteps, type CalculatedQuery, type RowBatch } from "../history/rows.ts";
+import { type CalculatedQuery, createRowAdder, type RowBatch } from "../history/rows.ts";
 import { REPORT_DAYS } from "../history/storage/tiers.ts";
 import { type ReportSources, stretchesOf } from "./activity.ts";
 import { localDays, weekOf } from "./report-job.ts";
@@ -33,7 +33,7 @@ export async function* calculateRows(
 
     const key = `${batch.room} ${batch.device}`;
     const rows = [...(unfinished.get(key)?.rows ?? [])];
-    addToSteps(rows, batch.rows, query, query.sinceMs);
+    batch.rows.forEach(createRowAdder(rows, query, query.sinceMs));
 
     // The last row may continue on the next day.
     unfinished.set(key, { ...batch, rows: rows.slice(-1) });

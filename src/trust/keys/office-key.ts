@@ -2,7 +2,7 @@
 // a member, and is then discarded. Its public half is the office's id, against which every Pi's
 // proof of membership is verified.
 
-import { createHash, randomBytes } from "node:crypto";
+import { hash as digestOf, randomBytes } from "node:crypto";
 import type { NodeId } from "#base/id";
 import { SEED_BYTES } from "#base/signer";
 import type { OfficeKey } from "../members/credential.ts";
@@ -15,6 +15,6 @@ export function newOfficeKey(): Identity {
 
 /** Bundles an office's id, which is its public key, with the functions that check signatures. */
 export function officeKey(office: NodeId): OfficeKey {
-  const hash = (bytes: Uint8Array) => new Uint8Array(createHash("sha256").update(bytes).digest());
+  const hash = (bytes: Uint8Array) => new Uint8Array(digestOf("sha256", bytes, "buffer"));
   return { office, verify: createVerifier(), hash };
 }

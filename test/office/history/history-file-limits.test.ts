@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import type { NodeId } from "#base/id";
-import { pointDocument } from "#office/history/documents";
+import { pointDocuments } from "#office/history/documents";
 import { bucketOf } from "#office/history/storage/bucket";
 import { SeriesIndex } from "#office/history/storage/series-index";
 import { idOf } from "../../support/example-views.ts";
@@ -12,7 +12,7 @@ test("roll-ups remain after readings are deleted, and a wrong clock deletes noth
   const fixture = new HistoryFixture(tempHistoryPath(t));
   fixture.run(START_MS + 3 * DAY_MS + HOUR_MS, fixture.self, OTHER);
   const hours = async () =>
-    (await fixture.chart(START_MS, START_MS + 3 * DAY_MS, HOUR_MS)).map(pointDocument);
+    pointDocuments(await fixture.chart(START_MS, START_MS + 3 * DAY_MS, HOUR_MS));
   const drawn = await hours();
   assert.equal(drawn.length, 72);
   assert.deepEqual(drawn[0]?.slice(2), [20, 26]);

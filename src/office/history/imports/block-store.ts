@@ -102,7 +102,7 @@ export class BlockStore {
     return (
       stored.length < SERIES_MAX &&
       importedBytes < capacity * IMPORTED_SHARE_MAX &&
-      this.file.state().bytes < capacity * FILLED_SHARE_MAX
+      this.file.bytesInUse() < capacity * FILLED_SHARE_MAX
     );
   }
 

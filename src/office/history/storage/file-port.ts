@@ -135,8 +135,6 @@ export interface SpanRange {
 }
 
 export interface HistoryState {
-  /** Bytes in use. The file can be larger. */
-  readonly bytes: number;
   readonly failure: StoreFailure | undefined;
   /** How many reads have failed, and have therefore returned an empty result. */
   readonly failedReads: number;
@@ -188,6 +186,8 @@ export interface HistoryFile {
   readBlock(importId: string, number: number): Uint8Array | undefined;
   /** Returns imported blocks sorted by day, including damaged ones. */
   readBlocks(range: BlockRange): readonly StoredBlock[];
+  /** The file can be larger than this. */
+  bytesInUse(): number;
   state(): HistoryState;
   close(): void;
 }

@@ -256,10 +256,17 @@ export class SqliteHistory implements HistoryFile, Copyable {
     return this.read(({ imports }) => imports?.readBlocks(range) ?? [], []);
   }
 
+  bytesInUse(): number {
+    const { db } = this.connection ?? {};
+    if (db === undefined) return 0;
+
+    const countFreePages = () => Number(db.pragma("freelist_count", { simple: true }));
+    return this.read(() => allocatedBytes(db) - countFreePages() * PAGE_BYTES, 0);
+  }
+
   state(): HistoryState {
     const { failure, movedAside, failedReads } = this;
-    const bytes = this.connection === undefined ? 0 : this.read(() => this.bytesInUse(), 0);
-    return { bytes, failure, movedAside, failedReads };
+    return { failure, movedAside, failedReads };
   }
 
   async copyTo(path: string): Promise<void> {
@@ -352,12 +359,6 @@ export class SqliteHistory implements HistoryFile, Copyable {
       db.close();
       throw error;
     }
-  }
-
-  private bytesInUse(): number {
-    const { db } = this.connected();
-    const freePages = Number(db.pragma("freelist_count", { simple: true }));
-    return allocatedBytes(db) - freePages * PAGE_BYTES;
   }
 
   /** Classifies and logs an error, and gives up the connection if it is no longer usable. */

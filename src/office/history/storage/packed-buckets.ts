@@ -47,6 +47,17 @@ export class PackedBuckets {
     };
   }
 
+  /** Like `get`, but fills an existing object, which a loop can also pass to other functions. */
+  copyTo(bucket: { -readonly [Field in keyof Bucket]: number }, index: number): Bucket {
+    const { numbers } = this;
+    bucket.atMs = numbers[FIELDS * index] as number;
+    bucket.count = numbers[FIELDS * index + 1] as number;
+    bucket.min = numbers[FIELDS * index + 2] as number;
+    bucket.max = numbers[FIELDS * index + 3] as number;
+    bucket.sum = numbers[FIELDS * index + 4] as number;
+    return bucket;
+  }
+
   unpacked(): Bucket[] {
     return Array.from({ length: this.length }, (_, index) => this.get(index));
   }

@@ -55,6 +55,13 @@ export const BUCKETS_MAX = 3_600;
 export const SEGMENT_BYTES_MAX = 48 * 1024;
 const NAME_BYTES_MAX = 64;
 
+/** How many numbers are stored for a single reading, and for a minute or an hour. */
+const RAW_FIELDS = 2;
+const FIELDS = 5;
+/** The numbers of this many buckets are read at once, into a list that all segments share. */
+const BATCH_BUCKETS = 64;
+const sharedBatch = new Float64Array(BATCH_BUCKETS * FIELDS);
+
 /**
  * Encodes a segment deterministically, so that peers with the same readings get the same bytes.
  *
@@ -136,22 +143,31 @@ function readBuckets(
 ): Result<PackedBuckets> {
   const { bucketMs, spanMs } = PLANS[tier];
   const buckets = PackedBuckets.ofLength(Math.min(length, Math.ceil((toMs - fromMs) / bucketMs)));
+  const batch = sharedBatch;
   const isRaw = tier === "raw";
+  const fieldCount = isRaw ? RAW_FIELDS : FIELDS;
   let offsetMs = 0;
   let min = 0;
   let lowest = Infinity;
   let highest = -Infinity;
   let kept = 0;
   let index = 0;
+  let batchLength = 0;
 
-  for (; index < length; index++) {
-    const deltaMs = reader.varint() * bucketMs;
+  for (let first = 0; index < length; index++, first += fieldCount) {
+    if (first === batchLength) {
+      first = 0;
+      batchLength = Math.min(BATCH_BUCKETS, length - index) * fieldCount;
+      reader.varints(batch, batchLength);
+    }
+
+    const deltaMs = (batch[first] as number) * bucketMs;
     if (index > 0 && deltaMs === 0) return err("two readings have the same time");
     offsetMs += deltaMs;
-    min += getSigned(reader);
-    const count = isRaw ? 1 : reader.varint();
-    const max = isRaw ? min : min + reader.varint();
-    const sum = isRaw ? min : min * count + reader.varint();
+    min += fromZigzag(batch[first + 1] as number);
+    const count = isRaw ? 1 : (batch[first + 2] as number);
+    const max = isRaw ? min : min + (batch[first + 3] as number);
+    const sum = isRaw ? min : min * count + (batch[first + 4] as number);
 
     if (offsetMs >= spanMs || count < 1 || !Number.isSafeInteger(sum) || sum > max * count)
       return err("a reading is impossible");
@@ -161,8 +177,8 @@ function readBuckets(
     if (atMs < fromMs) continue;
 
     buckets.set(kept++, { atMs, count, min, max, sum });
-    lowest = Math.min(lowest, min);
-    highest = Math.max(highest, max);
+    if (min < lowest) lowest = min;
+    if (max > highest) highest = max;
   }
 
   const isPossible = (steps: number) => isPlausible(kind, fromSteps(kind, steps));
@@ -182,6 +198,12 @@ export function putSigned(writer: ByteWriter, value: number): void {
 
 /** Reads an integer that `putSigned` wrote. */
 export function getSigned(reader: ByteReader): number {
-  const value = reader.varint();
-  return value % 2 === 0 ? value / 2 : -(value + 1) / 2;
+  return fromZigzag(reader.varint());
+}
+
+/** Signs change at random, so this uses no condition, which the processor would often mispredict. */
+function fromZigzag(value: number): number {
+  const half = Math.floor(value / 2);
+  const sign = value - 2 * half;
+  return half - sign * value;
 }

@@ -71,6 +71,7 @@ export class SeriesIndex {
   /** Every reading is looked up here. Nested maps avoid building a string key each time. */
   private readonly bySensor = new Map<NodeId, Map<string, readonly SeriesState[]>>();
   private readonly byOrigin = new Map<NodeId, SeriesState[]>();
+  private readonly byRoom = new Map<string, readonly SeriesState[]>();
   /** The series that haven't been written to the file yet. */
   private unsavedSeries: SeriesState[] = [];
   private highestNumber = 0;
@@ -99,6 +100,14 @@ export class SeriesIndex {
 
   ofOrigin(origin: NodeId): readonly SeriesState[] {
     return this.byOrigin.get(origin) ?? [];
+  }
+
+  ofRoom(room: string): readonly SeriesState[] {
+    return this.byRoom.get(room) ?? [];
+  }
+
+  ofSensor({ origin, sensor }: Pick<SeriesName, "origin" | "sensor">): readonly SeriesState[] {
+    return this.bySensor.get(origin)?.get(sensor) ?? [];
   }
 
   /**
@@ -138,6 +147,10 @@ export class SeriesIndex {
       name.origin,
       this.ofOrigin(name.origin).filter((other) => other !== state),
     );
+
+    const roommates = this.ofRoom(name.room).filter((other) => other !== state);
+    if (roommates.length > 0) this.byRoom.set(name.room, roommates);
+    else this.byRoom.delete(name.room);
     this.onLimit("history-deleted", name);
   }
 
@@ -233,10 +246,6 @@ export class SeriesIndex {
     }
   }
 
-  private ofSensor({ origin, sensor }: SeriesName): readonly SeriesState[] {
-    return this.bySensor.get(origin)?.get(sensor) ?? [];
-  }
-
   private dropFurthest({ name, open, usage }: SeriesState, fromMs: Millis): void {
     const firstMs = Math.min(...open.keys());
     const lastMs = Math.max(...open.keys());
@@ -264,6 +273,7 @@ export class SeriesIndex {
     const sensors = this.bySensor.get(name.origin) ?? new Map();
     this.bySensor.set(name.origin, sensors.set(name.sensor, [...this.ofSensor(name), state]));
     this.byOrigin.set(name.origin, [...this.ofOrigin(name.origin), state]);
+    this.byRoom.set(name.room, [...this.ofRoom(name.room), state]);
     this.highestNumber = Math.max(this.highestNumber, number);
     return state;
   }

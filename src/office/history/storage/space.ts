@@ -150,7 +150,7 @@ export class Space {
     const { file, clock } = this.parts;
     if (!this.mustFree()) return;
 
-    const bytes = file.state().bytes;
+    const bytes = file.bytesInUse();
     for (const stage of STAGES) {
       for (const startMs of this.findDeletableSpans(stage)) {
         if (stage.isSkippedInFlood && (yield* this.isFlooded())) break;
@@ -162,7 +162,7 @@ export class Space {
 
     this.load();
     // If nothing could be freed, wait before trying again.
-    if (file.state().bytes >= bytes) this.retryAtMs = clock.monotonicMs() + MINUTE_MS;
+    if (file.bytesInUse() >= bytes) this.retryAtMs = clock.monotonicMs() + MINUTE_MS;
   }
 
   /**
@@ -192,7 +192,7 @@ export class Space {
     const minutesMs = Math.min(raw, minute, ...openMs);
     const timeOf = (atMs: Millis) => (Number.isFinite(atMs) ? instant(atMs) : null);
     const capacity = file.capacity();
-    const { bytes } = file.state();
+    const bytes = file.bytesInUse();
 
     return {
       since: timeOf(Math.min(hour, minutesMs)),
@@ -235,7 +235,7 @@ export class Space {
 
   private isShortOfSpace(): boolean {
     const { file } = this.parts;
-    return file.state().bytes > file.capacity() * FULL_SHARE;
+    return file.bytesInUse() > file.capacity() * FULL_SHARE;
   }
 
   /** Whether raw and minute segments take up more than half of the file. */
@@ -246,7 +246,7 @@ export class Space {
       bytes += file.fineBytes(number);
       yield;
     }
-    return bytes > file.state().bytes / 2;
+    return bytes > file.bytesInUse() / 2;
   }
 
   /**

@@ -170,7 +170,7 @@ async function editSensor({ office, member, turns }: Scene): Promise<void> {
 /** Shrinks the space of one Pi's history, until the Pi restarts or the event ends. */
 function fillCard({ office, member, turns }: Scene): void {
   const { file } = member.pi.use(historyFeature).imports.store;
-  const bytes = office.pick(FULL_SHARES) * file.state().bytes;
+  const bytes = office.pick(FULL_SHARES) * file.bytesInUse();
   file.capacity = () => bytes;
   member.wasFull = true;
   member.shown.clear();
