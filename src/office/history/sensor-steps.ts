@@ -11,7 +11,7 @@ import {
   lengthOf,
   type SensorRun,
 } from "./sensor-runs.ts";
-import { bucketOf } from "./storage/bucket.ts";
+import { ReusedBucket } from "./storage/packed-buckets.ts";
 import { emptyTiming, isTimed, readTiming } from "./storage/timing.ts";
 import { countSteps, StepCursor, type TimeAxis } from "./time-axis.ts";
 
@@ -57,7 +57,7 @@ export class SensorSteps {
     min: Number.NaN,
     max: Number.NaN,
   };
-  private readonly bucket = bucketOf(NEVER, Number.NaN);
+  private readonly bucket = new ReusedBucket();
   private readonly timing = emptyTiming();
   private period: ValidPeriod = { fromMs: NEVER, toMs: NEVER };
   private readonly cursor: StepCursor;

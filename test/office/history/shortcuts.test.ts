@@ -14,7 +14,7 @@ import { idOf } from "../../support/example-views.ts";
 
 const SEEDED = { seed: 1, numRuns: 300 };
 
-test("consecutive readings give the same steps as readings that are added one by one", () => {
+test("consecutive readings give the same steps as readings that are added one by one", async () => {
   const pauseMs = fc.oneof(fc.nat(900), fc.nat(20 * SECOND_MS), fc.nat(5 * MINUTE_MS));
   const changes = fc.array(fc.tuple(pauseMs, fc.integer({ min: -500, max: 3_000 })), {
     minLength: 1,
@@ -30,7 +30,7 @@ test("consecutive readings give the same steps as readings that are added one by
     toMs: fc.integer({ min: 1, max: HOUR_MS }),
   });
 
-  fc.assert(
+  await fc.assert(
     fc.property(changes, timing, period, (list, clock, span) => {
       let atMs = 0;
       const readings = list.map(([afterMs, value]) => {
@@ -50,7 +50,7 @@ test("consecutive readings give the same steps as readings that are added one by
   );
 });
 
-test("a cursor finds the same steps as the calendar, also when the clocks change", () => {
+test("a cursor finds the same steps as the calendar, also when the clocks change", async () => {
   const steps = fc.constantFrom(
     { stepMs: HOUR_MS },
     { stepMs: DAY_MS },
@@ -58,7 +58,7 @@ test("a cursor finds the same steps as the calendar, also when the clocks change
   );
   const hours = fc.array(fc.oneof(fc.nat(3), fc.integer({ min: -30, max: 60 })));
 
-  fc.assert(
+  await fc.assert(
     fc.property(steps, hours, (step, moves) => {
       const fromMs = roundDownToStep(step, Date.UTC(2027, 2, 26));
       const axis = { ...step, fromMs, toMs: fromMs + 30 * DAY_MS };
@@ -77,7 +77,7 @@ test("a cursor finds the same steps as the calendar, also when the clocks change
   );
 });
 
-test("many numbers are read like single ones, and the same bytes are refused", () => {
+test("many numbers are read like single ones, and the same bytes are refused", async () => {
   const numbers = fc.array(fc.nat(52).map((bits) => 2 ** bits - (bits % 2)));
   const written = numbers.map((list) => {
     const writer = new ByteWriter();
@@ -85,7 +85,7 @@ test("many numbers are read like single ones, and the same bytes are refused", (
     return writer.finish();
   });
 
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(written, fc.uint8Array()), fc.nat(8), (bytes, count) => {
       const single = new ByteReader(bytes);
       const many = new ByteReader(bytes);

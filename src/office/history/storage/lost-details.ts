@@ -2,6 +2,7 @@
 // damaged or deleted, a segment can have fewer readings than the roll-up that covers it.
 
 import type { Millis } from "#base/time/time";
+import { ReusedBucket } from "./packed-buckets.ts";
 import type { PackedSegment } from "./segment.ts";
 import { PLANS } from "./tiers.ts";
 import { emptyTiming, readTiming } from "./timing.ts";
@@ -15,18 +16,18 @@ export function findLostDetails(
   const summaries = rollUp.buckets.between(startMs - 1, startMs + PLANS[tier].spanMs);
   const lost: [Millis, Millis][] = [];
   const timing = emptyTiming();
+  const summary = new ReusedBucket();
+  const bucket = new ReusedBucket();
   let next = 0;
 
   for (let index = 0; index < summaries.length; index++) {
-    const summary = summaries.get(index);
-    const { atMs } = summary;
+    const { atMs } = summaries.copyTo(summary, index);
     const endMs = atMs + bucketMs;
     let detailed = 0;
-    for (; next < buckets.length && buckets.get(next).atMs < endMs; next++) {
-      const bucket = buckets.get(next);
+    for (; next < buckets.length && buckets.copyTo(bucket, next).atMs < endMs; next++) {
       if (bucket.atMs >= atMs) detailed += readTiming(bucket, tier, timing).readings;
     }
-    if (detailed < readTiming(summary, rollUp.tier).readings) lost.push([atMs, endMs]);
+    if (detailed < readTiming(summary, rollUp.tier, timing).readings) lost.push([atMs, endMs]);
   }
   return lost;
 }

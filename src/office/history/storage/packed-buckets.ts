@@ -7,6 +7,15 @@ import type { Bucket } from "./bucket.ts";
 /** A bucket summarises the readings of a period in five numbers: time, count, min, max and sum. */
 const FIELDS = 5;
 
+/** An object that a loop fills for each bucket, which spares the garbage collector. */
+export class ReusedBucket implements Bucket {
+  atMs: Millis = Number.NaN;
+  count = Number.NaN;
+  min = Number.NaN;
+  max = Number.NaN;
+  sum = Number.NaN;
+}
+
 /** A list of buckets, sorted by time. Indexes aren't checked, and must be below `length`. */
 export class PackedBuckets {
   readonly length: number;
@@ -48,7 +57,7 @@ export class PackedBuckets {
   }
 
   /** Like `get`, but fills an existing object, which a loop can also pass to other functions. */
-  copyTo(bucket: { -readonly [Field in keyof Bucket]: number }, index: number): Bucket {
+  copyTo(bucket: ReusedBucket, index: number): Bucket {
     const { numbers } = this;
     bucket.atMs = numbers[FIELDS * index] as number;
     bucket.count = numbers[FIELDS * index + 1] as number;
