@@ -11,11 +11,12 @@ import { alertsFeature } from "../alerts/feature.ts";
 import { calendarsFeature } from "../calendars/feature.ts";
 import { controlFeature } from "../control/feature.ts";
 import { historyFeature } from "../history/feature.ts";
-import { networkFeature } from "../network/feature.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { overviewFeature } from "../overview/feature.ts";
 import { peopleFeature } from "../people/feature.ts";
 import { reportFeature } from "../report/feature.ts";
+import { roomsFeature } from "../rooms/feature.ts";
+import { findMeasuringRooms } from "../rooms/measuring-rooms.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { officeWeek } from "../settings/week.ts";
 import { comfortIn } from "../thermostats/comfort.ts";
@@ -31,15 +32,16 @@ export const askFeature: Feature<AskServices> = {
   create(context) {
     const { replica, use } = context;
     const nodes = use(nodesFeature);
-    const network = use(networkFeature);
     const people = use(peopleFeature);
+    const rooms = use(roomsFeature);
     const office: AskServices["office"] = {
       rooms: (keys) => use(overviewFeature).rooms.list(keys),
+      knownRooms: () => rooms.known(),
+      measuringRooms: () => findMeasuringRooms(rooms),
       measurements: () => use(settingsFeature).now.measurements,
       nodes: () => nodes.list(),
       problems: () => use(alertsFeature).list(),
-      network: () => network.list(),
-      subnets: () => network.subnets(),
+      ruleAlerts: () => use(alertsFeature).listOfAllRules(),
       dashboardUrl: () => context.officeUrl() ?? context.urls()[0],
       zone: () => officeWeek(replica).zone,
       halfLifeMs: () => use(settingsFeature).now.occupancy.halfLifeMs,

@@ -9,6 +9,7 @@
 // booked.
 
 import { groupBy } from "#base/group-by";
+import { withLazyFields } from "#base/lazy-fields";
 import { endOfDay } from "#base/time/week";
 import { roomState } from "../../rooms/room-state.ts";
 import type { FullRoomView } from "../../rooms/views.ts";
@@ -41,7 +42,8 @@ function whoIsInRooms(
   rooms: readonly string[],
 ): Lines {
   const named = rooms.flatMap((room) => peopleInRoomLines(view, phrasing, room));
-  const occupancy = answerOccupancy(withoutBookings(view), phrasing, {
+  const asked = rooms.flatMap((room) => view.room(room) ?? []);
+  const occupancy = answerOccupancy(withoutBookings(view, asked), phrasing, {
     where,
     wanted: wanted ?? "taken",
     isYesNo: wanted !== undefined && rooms.length === 1 && named.length === 0,
@@ -53,9 +55,8 @@ function whoIsInRooms(
     return [...named, ...occupancy.filter(({ sources }) => sources)];
   }
 
-  const isOnlyMotion = view.rooms.some(
-    ({ room, occupancy }) =>
-      rooms.includes(room) && occupancy?.state === "taken" && !occupancy.count,
+  const isOnlyMotion = asked.some(
+    ({ occupancy }) => occupancy?.state === "taken" && !occupancy.count,
   );
   if (isAboutNames && isOnlyMotion && view.audience === "all") {
     return [...occupancy, { text: phrasing.text("whoUnknown") }];
@@ -71,10 +72,11 @@ function peopleInRoomLines(view: AskView, phrasing: Phrasing, room: string): Lin
   return [peopleLine(phrasing.text("reading", { room: phrasing.room(room), value }), people)];
 }
 
-function withoutBookings(view: AskView): AskView {
+function withoutBookings(view: AskView, rooms: readonly FullRoomView[]): AskView {
   // A booking does not tell whether somebody is there.
-  const rooms = view.rooms.map((room) => ({ ...room, calendar: undefined }));
-  return { ...view, rooms, bookings: new Map() };
+  const unbooked = rooms.map((room) => ({ ...room, calendar: undefined }));
+  const room = (key: string) => unbooked.find((candidate) => candidate.room === key);
+  return withLazyFields(view, { room: () => room, bookings: () => new Map() });
 }
 
 /**
@@ -247,7 +249,7 @@ function describeOccupancy(
   room: string,
   wanted: Occupied | undefined,
 ): AnswerLine {
-  const found = view.rooms.find((candidate) => candidate.room === room);
+  const found = view.room(room);
   if (found === undefined) return unknownOccupancy(view, phrasing, room);
   if (roomState(found).state_reason === "calendar-offline") {
     return { text: phrasing.text("calendarOffline", { room: phrasing.room(room) }) };

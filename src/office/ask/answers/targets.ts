@@ -203,7 +203,7 @@ function thermostatOf(view: AskView, room: string) {
 
 /** Returns a warning if nothing in the room acts on a target, and otherwise undefined. */
 function warnIfNotFollowed(view: AskView, phrasing: Phrasing, room: string, kind: Kind) {
-  const found = view.rooms.find((candidate) => candidate.room === room);
+  const found = view.room(room);
   if (isFollowed(found, kind)) return undefined;
   return phrasing.text("notFollowed", { room: phrasing.room(room) });
 }
