@@ -289,10 +289,18 @@ test("the dashboard follows a real mesh through changes, a partition and the los
   await page.getByRole("button", { name: "Remove or replace" }).click();
   await page.getByLabel("Replace with").selectOption({ label: "kitchen-pi" });
   await screenshot(page, "replace");
+
+  // The page moves as soon as another Pi rejects it, so hold its question back until we have looked.
+  const summarySeen = Promise.withResolvers<void>();
+  await page.route("**/v1/access", async (route) => {
+    if (route.request().headers().authorization === "Bearer none") await summarySeen.promise;
+    await route.continue();
+  });
   await page.getByRole("dialog").getByRole("button", { name: "Replace open-space-pi" }).click();
   await page.getByText("kitchen-pi has replaced open-space-pi.").waitFor();
+  summarySeen.resolve();
+  await page.getByText("This page has moved").waitFor();
   await page.getByText("2 of 2 Pis online").waitFor();
-  await page.getByRole("link", { name: "All Pis" }).click();
   await waitForText(tableRow(page, "open-space-pi"), /Online.*Open space/);
   assert.deepEqual(problems, []);
 });

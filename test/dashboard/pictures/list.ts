@@ -67,9 +67,12 @@ export const PICTURES: readonly Picture[] = [
     window: laptop(1_200),
     waitFor: [".office-settings .item"],
     async prepare(page) {
-      // The demo's own destination is an address on this machine.
-      await page.locator(".item summary").first().click();
-      await page.getByRole("button", { name: "Remove (webhook" }).click();
+      // The demo's own destinations are addresses on this machine.
+      const destinations = page.locator(".item summary");
+      while ((await destinations.count()) > 0) {
+        await destinations.first().click();
+        await page.getByRole("button", { name: "Remove (webhook" }).first().click();
+      }
       await press(page, "Add Microsoft Teams");
       await page.locator(".item").getByLabel("URL").fill("https://example.com/workflows/office");
       await page.getByLabel("weekly report").check();
