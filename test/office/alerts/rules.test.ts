@@ -52,6 +52,16 @@ for (const [title, [rule, values, expected]] of Object.entries(SERIES)) {
   });
 }
 
+test("an alert has its room's new name at once", async (context) => {
+  const { pi, after } = await startLab(context, { rules: { warm: WARM } });
+  pi.measure(25);
+  await after(0.1);
+
+  await pi.call("PATCH /v1/rooms/lab", { name: "Workshop" });
+  const alerts = await pi.call<AlertDocument[]>("GET /v1/alerts");
+  assert.equal(alerts.find(({ type }) => type === "rule")?.subject.name, "Workshop");
+});
+
 test("nobody is told to open a window while one is open", async (context) => {
   const { pi, after } = await startLab(context);
   const live = async (contact: number) => {

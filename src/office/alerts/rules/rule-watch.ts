@@ -22,6 +22,7 @@ import { roomOfReading } from "../../devices/sample-index.ts";
 import { deviceOfSensor } from "../../devices/shared/device-id.ts";
 import { readingsIn, type StoredReading, sampleRows } from "../../devices/stored-readings.ts";
 import { roomsFeature } from "../../rooms/feature.ts";
+import { roomTable } from "../../rooms/tables.ts";
 import type { ReadingView } from "../../rooms/views.ts";
 import { openEpisodes } from "../history/episodes.ts";
 import { episodeTable } from "../tables.ts";
@@ -70,7 +71,8 @@ export class RuleWatch {
   private rules: readonly AlertingRule[] = [];
   private rulesByKind: ReadonlyMap<string, readonly AlertingRule[]> = new Map();
   /** The data that the last evaluation was based on. It is compared by identity. */
-  private basis: Partial<Record<"rules" | "devices" | "targets" | "recorded", unknown>> = {};
+  private basis: Partial<Record<"rules" | "devices" | "targets" | "rooms" | "recorded", unknown>> =
+    {};
   private readonly watched = new Map<string, WatchedRoom>();
   /** The rooms whose last evaluation is out of date. */
   private readonly outdated = new Set<string>();
@@ -202,7 +204,7 @@ export class RuleWatch {
     this.wake = { atMs, cancel };
   }
 
-  /** Finds the rooms that are affected by new rules, devices, targets and recorded alerts. */
+  /** Finds the rooms that are affected by new rules, devices, targets, names and recorded alerts. */
   private followChanges(): void {
     const { replica, use } = this.context;
     const { basis } = this;
@@ -219,10 +221,14 @@ export class RuleWatch {
       for (const { entry } of [...replica.origins()].flatMap(sampleRows)) this.compare(entry);
     }
 
+    // An alert contains the name of its room.
+    const rooms = roomTable.rows(replica);
+    if (rooms !== basis.rooms) this.markAllOutdated();
+
     const recorded = recordedAlerts(replica);
     if (recorded !== basis.recorded) for (const room of recorded.keys()) this.outdated.add(room);
 
-    this.basis = { rules, devices, targets, recorded };
+    this.basis = { rules, devices, targets, rooms, recorded };
   }
 
   /** Evaluates all rules in the outdated rooms. */
