@@ -170,7 +170,10 @@ async function tapTwice({ pi }: Lab, page: Page): Promise<void> {
   const setTarget = (value: number) => pi.send("PUT", "/v1/targets/studio/temperature", { value });
   await setTarget(25);
   await setTarget(26);
+  // An earlier check has left a button with the same text, so wait until the page has caught up.
+  await waitForText(page.locator(".stepper"), /26\.0/);
   await page.getByRole("button", { name: "Undo: back to 25" }).click();
+  await waitForText(page.locator(".stepper"), /25\.0/);
   const nextButton = page.getByRole("button", { name: "Undo: back to 26" });
   await nextButton.hover();
 
