@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { metricsText } from "#api/metrics";
-import { networkFeature } from "#office/network/feature";
 import { peopleFeature } from "#office/people/feature";
 import { readingMetrics } from "#office/rooms/metrics";
 import { ask, serve } from "../support/api-harness.ts";
@@ -56,7 +55,8 @@ test("the metrics include targets, and count people and hosts without naming the
   const people = pi.use(peopleFeature);
   const persons = [true, true, null].map((isIn) => ({ person: "Ana", in: isIn, devices: [] }));
   context.mock.method(people, "list", () => persons);
-  context.mock.method(pi.use(networkFeature), "list", () => [{ state: "here" }]);
+  const sightings = [{ mac: "3c:2a:f4:01:02:03", ip: "192.168.20.31" }];
+  await pi.call("POST /v1/network/sightings?reporter=Router", { sightings });
 
   const { text } = await ask(port, "/metrics?scope=own");
   assert.deepEqual(text.match(/(?<=^watercooler_)(people|hosts|target)\{.*/gm), [
