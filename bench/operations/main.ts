@@ -86,7 +86,7 @@ async function timeRound(probe: Probe, offices: readonly Office[]): Promise<Resu
   const steps = await Promise.all(offices.map((office) => prepare(probe, office)));
   if (probe.type === "read") return timeReads(offices, steps);
 
-  // What the preparation has changed must reach the dashboard before the timing starts.
+  // Wait until the dashboard has the preparation's changes, so that they aren't timed.
   if (offices.some(({ changedMs }) => changedMs >= prepareStartMs)) await sleep(AFTERMATH_MS);
   return timeChanges(offices, steps);
 }

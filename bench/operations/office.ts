@@ -40,7 +40,7 @@ export class Office {
   private constructor(
     /** The Pi that is measured. */
     readonly pi: Pi,
-    /** It receives the router's list, for which version 0.9.0 has no room on the first Pi. */
+    /** The Pi that gets the router's list, because version 0.9.0 can't store it on the first one. */
     readonly otherPi: Pi,
     private readonly scale: number,
   ) {}

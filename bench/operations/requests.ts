@@ -271,7 +271,7 @@ export const COMMAND_ARGUMENTS: Readonly<Record<string, readonly string[]>> = {
   send: ["room-3", "humidity", "45"],
 };
 
-/** What can't be timed in the same way as the rest, with the reason. */
+/** The operations and commands that aren't timed, each with the reason. */
 export const LEFT_OUT: Readonly<Record<string, string>> = {
   "DELETE /v1/nodes/{node}": "It can only be done once.",
   "POST /v1/nodes/{node}/restart": "It ends the process.",

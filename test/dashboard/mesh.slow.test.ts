@@ -290,7 +290,7 @@ test("the dashboard follows a real mesh through changes, a partition and the los
   await page.getByLabel("Replace with").selectOption({ label: "kitchen-pi" });
   await screenshot(page, "replace");
 
-  // The page moves as soon as another Pi rejects it, so hold its question back until we have looked.
+  // Delay the page's access check until we have seen the summary, because its answer moves the page.
   const summarySeen = Promise.withResolvers<void>();
   await page.route("**/v1/access", async (route) => {
     if (route.request().headers().authorization === "Bearer none") await summarySeen.promise;

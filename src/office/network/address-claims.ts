@@ -1,7 +1,7 @@
 // Finds the hosts that claim the same IP addresses. A host's view only depends on other hosts
 // through its addresses, so a few hosts can be computed without the rest of the MAC-to-IP map.
 
-/** What a Pi or a reporter says about a host's addresses. */
+/** The IP addresses that a Pi or a reporter has reported for a host. */
 export interface AddressClaim {
   readonly mac: string;
   readonly ips: readonly string[];

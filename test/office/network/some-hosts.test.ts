@@ -21,7 +21,7 @@ const host = fc.record({
   ips: fc.shuffledSubarray(IPS, { maxLength: 2 }),
   sinceWallMs: fc.nat(5),
 });
-/** What one source says about each of `MACS`. */
+/** One source's report for each of `MACS`, or null if it hasn't seen that host. */
 const source = fc.array(fc.option(host, { freq: 2 }), { minLength: 5, maxLength: 5 });
 
 test("a few hosts and one person are the same as in the list of all hosts", async (context) => {
@@ -41,8 +41,14 @@ test("a few hosts and one person are the same as in the list of all hosts", asyn
       else hostTable.delete(pi.context, key);
     }
     const router: Reporter = {
-      ...{ key: "router", name: "router", version: 1, state: "reporting", intervalMs: MINUTE_MS },
-      ...{ elapsedMs: 0, wallMs: 2, ageMs: 0 },
+      key: "router",
+      name: "router",
+      version: 1,
+      state: "reporting",
+      intervalMs: MINUTE_MS,
+      elapsedMs: 0,
+      wallMs: 2,
+      ageMs: 0,
       hosts: reported.flatMap((report, index) =>
         report ? { ...report, mac: macOf(index + 1) } : [],
       ),

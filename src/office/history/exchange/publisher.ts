@@ -33,8 +33,8 @@ import {
 export const PUBLISHED_MAX: Readonly<Record<Tier, number>> = { raw: 48, minute: 32, hour: 75 };
 
 /**
- * The limit for a tier, with the older spans. Their hashes take a small part of a Pi's quota. The hours
- * add 1.4 kB a year, so they stay well below this for the 100 years of their default retention.
+ * The limit for a tier, with the older spans. Their hashes take a small part of a Pi's quota. The
+ * hours add 1.4 kB a year, so they stay well below this for their default retention of 100 years.
  */
 const ALL_PUBLISHED_MAX = 64 * SPANS_MAX;
 
