@@ -1,0 +1,84 @@
+// A sensor only counts for the part of a chart's step in which it had readings.
+
+import assert from "node:assert/strict";
+import test from "node:test";
+import * as fc from "fast-check";
+import type { Kind } from "#base/readings/kind";
+import { HOUR_MS, MINUTE_MS } from "#base/time/time";
+import { ChartSteps } from "#office/history/chart-steps";
+import { combineFigures } from "#office/history/figures";
+import { bucketOf } from "#office/history/storage/bucket";
+import { PackedBuckets } from "#office/history/storage/packed-buckets";
+import { rollUp } from "#office/history/storage/roll-up";
+import type { Tier } from "#office/history/storage/tiers";
+import { idOf } from "../../support/example-views.ts";
+
+const MINUTES = 180;
+
+/** A sensor's unchanging value, and the minutes at which it arrives in the room and leaves it. */
+type Stay = readonly [value: number, from: number, to: number];
+
+function chartOf(kind: Kind, tier: Tier, stays: readonly Stay[], stepMs: number) {
+  const lines = stays.map(([value, from, to], index) => {
+    const readings = Array.from({ length: to - from }, (_, minute) =>
+      bucketOf((from + minute) * MINUTE_MS, value),
+    );
+    const run = {
+      tier,
+      holdMs: MINUTE_MS,
+      buckets: PackedBuckets.of(tier === "raw" ? readings : rollUp(readings, tier)),
+      failures: [],
+      excluded: [],
+      absences: [[to * MINUTE_MS, Infinity] as const],
+      shiftMs: 0,
+    };
+    return { node: idOf(1), sensor: `sensor-${index}`, isMisplaced: false, runs: [run] };
+  });
+  return new ChartSteps({ kind, fromMs: 0, toMs: MINUTES * MINUTE_MS, stepMs }, lines).rows(0);
+}
+
+for (const tier of ["raw", "minute", "hour"] as const) {
+  test(`a warm thermometer that visits for six minutes barely moves its hour (${tier})`, () => {
+    const stays: Stay[] = [
+      [2_000, 0, MINUTES],
+      [3_000, 70, 76],
+    ];
+    const rows = chartOf("temperature", tier, stays, HOUR_MS);
+
+    assert.deepEqual(
+      rows.map(({ min, mean, max }) => [min, mean, max]),
+      [
+        [20, 20, 20],
+        [20, 20.5, 25],
+        [20, 20, 20],
+      ],
+    );
+  });
+}
+
+test("each step has the figures of its minutes, however its sensors come and go", async () => {
+  const staysOf = (values: fc.Arbitrary<number>) =>
+    fc.array(
+      fc
+        .tuple(values, fc.nat(MINUTES - 1), fc.integer({ min: 1, max: MINUTES }))
+        .map(([value, from, length]): Stay => [value, from, Math.min(MINUTES, from + length)]),
+      { minLength: 2, maxLength: 4 },
+    );
+  const cases = fc.oneof(
+    fc.tuple(fc.constant<Kind>("temperature"), staysOf(fc.nat(4_000))),
+    fc.tuple(fc.constant<Kind>("motion"), staysOf(fc.nat(1))),
+  );
+  const steps = fc.constantFrom(5 * MINUTE_MS, 15 * MINUTE_MS, HOUR_MS);
+
+  await fc.assert(
+    fc.property(cases, steps, ([kind, stays], stepMs) => {
+      const minutes = chartOf(kind, "minute", stays, MINUTE_MS);
+      for (const row of chartOf(kind, "minute", stays, stepMs)) {
+        const within = minutes.filter(({ atMs }) => atMs >= row.atMs && atMs < row.atMs + stepMs);
+        const expected = combineFigures(within) ?? assert.fail("The step has no minutes.");
+        for (const figure of ["min", "mean", "max"] as const)
+          assert.ok(Math.abs(row[figure] - expected[figure]) < 1e-6, `${figure}: ${row[figure]}`);
+      }
+    }),
+  );
+});
