@@ -2,6 +2,7 @@
 // a sensor's wire, stages an emergency, partitions the network, and sets a target in one half of
 // it. The requests arrive through demo-channel.ts, and witness.ts records their effects.
 
+import { compareNaturally } from "#base/text/natural-order";
 import type { RoomTargetDocument } from "#office/rooms/schemas";
 import type { DemoAnswer, DemoRefusal, DemoRequest } from "./demo-channel.ts";
 import { HEATER } from "./offices/small.ts";
@@ -44,7 +45,7 @@ export class Switchboard {
     private readonly ended: AbortSignal,
   ) {
     // The mesh picture orders the Pis by name, so a straight line can separate these two halves.
-    const sorted = [...pis].sort((a, b) => a.name.localeCompare(b.name, "en", { numeric: true }));
+    const sorted = [...pis].sort((a, b) => compareNaturally(a.name, b.name));
     const second = sorted.slice(0, Math.floor(pis.length / 2));
     this.halves = [pis.filter((pi) => !second.includes(pi)), second];
 

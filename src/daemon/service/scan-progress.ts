@@ -1,5 +1,6 @@
 // Prints the progress and the result of the first scan, for someone who has run `up --scan`.
 
+import { compareNaturally } from "#base/text/natural-order";
 import { pause } from "#base/time/deadline";
 import { SECOND_MS } from "#base/time/time";
 import { systemTimers } from "#base/time/timers";
@@ -53,7 +54,7 @@ function describeHosts(hosts: readonly HostDocument[]): string {
     .map(({ ip, mac, name, node_name: pi, maker }) => {
       return `  ${(ip ?? "-").padEnd(15)}  ${mac}  ${name ?? pi ?? maker ?? ""}`.trimEnd();
     })
-    .sort((left, right) => left.localeCompare(right, "en", { numeric: true }));
+    .sort(compareNaturally);
 
   const lines = [
     hosts.length === 1 ? "Found 1 host:" : `Found ${hosts.length} hosts:`,

@@ -66,10 +66,16 @@ export interface NamedNode {
   readonly backlogUntilMs: Millis;
 }
 
-const namedNodesCache = new WeakMap<
-  Replica,
-  { readonly basis: readonly unknown[]; readonly nodes: readonly NamedNode[] }
->();
+interface CachedNodes {
+  readonly basis: readonly unknown[];
+  readonly nodes: readonly NamedNode[];
+}
+
+/**
+ * Callers with and without `arrivals` mustn't replace each other's result, because all readings are
+ * decoded again whenever it is a new array.
+ */
+const namedNodesCacheOf = oncePer((_: Replica) => new WeakMap<Arrivals, CachedNodes>());
 
 /** Returns all nodes with their names. It returns the same array while nothing has changed. */
 export function namedNodes(
@@ -96,7 +102,7 @@ export function namedNodes(
     ...origins,
     ...backlogs,
   ];
-  const cached = namedNodesCache.get(replica);
+  const cached = namedNodesCacheOf(replica).get(arrivals);
   if (cached && isSameList(basis, cached.basis)) return cached.nodes;
 
   const names = nodeNames(replica, silent, arrivals);
@@ -107,7 +113,7 @@ export function namedNodes(
     isAbsent: absent.has(node.origin),
     backlogUntilMs: backlogs[index] as Millis,
   }));
-  namedNodesCache.set(replica, { basis, nodes });
+  namedNodesCacheOf(replica).set(arrivals, { basis, nodes });
   return nodes;
 }
 

@@ -11,6 +11,7 @@ import { groupBy } from "#base/group-by";
 import { oncePer } from "#base/once-per";
 import { refusal } from "#base/problems/refusals";
 import type { Kind } from "#base/readings/kind";
+import { compareNaturally } from "#base/text/natural-order";
 import { DAY_MS, MINUTE_MS, type Millis } from "#base/time/time";
 import { endOfDay, type Week } from "#base/time/week";
 import type { FeatureContext, PlaceQuery } from "#feature/feature";
@@ -293,7 +294,7 @@ export class ReportJob {
           return { date, data, use, price_per_kwh: this.prices.byDate.get(date) ?? null };
         }),
       floors: (hasFloors ? [...floors] : [])
-        .sort(([left], [right]) => left.localeCompare(right, "en", { numeric: true }))
+        .sort(([left], [right]) => compareNaturally(left, right))
         .map(([, floorRooms]) => {
           // All rooms in the group have the same floor, so take it from the first.
           const { floor = null, building = null } = floorRooms[0]?.[0] ?? {};

@@ -3,6 +3,7 @@
 
 import type { Degrees } from "#base/language/degrees";
 import { KIND_NAMES, propertiesOf } from "#base/readings/kind";
+import { compareNaturally } from "#base/text/natural-order";
 import { type RoomDocument, roomSchema } from "#office/rooms/schemas";
 import { listReadings } from "#office/rooms/shared/document-readings";
 import type { Cli } from "../../cli.ts";
@@ -72,9 +73,9 @@ async function listRooms(cli: Cli, filters: RoomFilters): Promise<void> {
   const temperatureUnit = await cli.degrees();
   const kinds = COLUMNS.filter(({ kind }) => documents.some(({ readings }) => kind in readings));
   const byFloor = (left: RoomDocument, right: RoomDocument) =>
-    compare(left.building ?? "", right.building ?? "") ||
-    compare(left.floor ?? "", right.floor ?? "") ||
-    compare(roomTitle(left), roomTitle(right));
+    compareNaturally(left.building ?? "", right.building ?? "") ||
+    compareNaturally(left.floor ?? "", right.floor ?? "") ||
+    compareNaturally(roomTitle(left), roomTitle(right));
   const floors = new Set(documents.flatMap(({ floor }) => floor ?? []));
   const hasBuildings = new Set(documents.map(({ building }) => building)).size > 1;
 
@@ -95,11 +96,6 @@ async function listRooms(cli: Cli, filters: RoomFilters): Promise<void> {
     { title: "NOTE", cell: note, dropRank: 2 + COLUMNS.length },
   ]);
   cli.stdout(text);
-}
-
-/** Compares in natural order, so that "10" comes after "2". */
-function compare(left: string, right: string): number {
-  return left.localeCompare(right, undefined, { numeric: true });
 }
 
 function readingCell({ readings }: RoomDocument, kind: string, degrees: Degrees): Cell {

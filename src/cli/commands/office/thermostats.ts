@@ -24,7 +24,6 @@ import {
 import { apiAction, apiCommand, type CommandFile } from "../../options.ts";
 import { resolveTypedRoom, roomNames } from "../../room-names.ts";
 import { describeHours, parseHours } from "../../typed-hours.ts";
-import { setRoom } from "./room.ts";
 
 type Setter = (text: string, degrees: Degrees) => ThermostatUpdate;
 
@@ -71,6 +70,7 @@ async function set(
   const key = await resolveTypedRoom(cli, typedRoom);
   // A room can have its own hours without having a thermostat.
   if (setting === "hours" && !(await hasThermostat(cli, key))) {
+    const { setRoom } = await import("./room.ts");
     return setRoom(cli, typedRoom, { hours: words.join(" ") });
   }
 
