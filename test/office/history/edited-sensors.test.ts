@@ -347,3 +347,23 @@ test("a full log only drops the notes whose readings have expired", async (conte
   assert.deepEqual(listTimes(), [0, ...[...Array(count).keys()].slice(keptFromMs)]);
   assert.ok(seriesChangeTable.rows(hall.context.replica).length < 70);
 });
+
+test("moving many sensors at once keeps their past, with work in proportion to their number", async (context) => {
+  const { hall, add, call, pass, read } = await createScene(context);
+  const ids = Array.from({ length: 40 }, (_, index) => `desk-${index}`);
+  for (const id of ids) await add(id, hall, { room: "lab" });
+  await call(
+    "POST /v1/readings",
+    ids.map((sensor) => ({ sensor, temperature: 20 })),
+  );
+  const before = await pass();
+
+  const { mock: judgements } = context.mock.method(SeriesWatcher.prototype as never, "judge");
+  const devices = Object.fromEntries(ids.map((id) => [id, { room: "hall" }]));
+  await call("PUT /v1/office-file", { devices });
+  assert.ok(judgements.callCount() < 5 * ids.length, `${judgements.callCount()} judgements`);
+
+  const after = await pass();
+  assert.deepEqual(await read(before), { lab: [20] });
+  assert.deepEqual(await read(after), { hall: [20] });
+});

@@ -8,11 +8,12 @@
 //
 // An ordinary sensor that nobody edits needs no notes.
 
+import { oncePer } from "#base/once-per";
 import { limitFault } from "#base/problems/fault";
 import { isListed } from "#base/readings/custom-kind";
 import { isHistoryKind } from "#base/readings/kind";
 import { freshMs } from "#base/readings/validity";
-import { HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
+import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
 import type { Entry } from "#mesh/protocol/replica/entry";
 import { calendarsFeature } from "../../calendars/feature.ts";
@@ -49,6 +50,11 @@ import { type ChangeLog, keyOfSeries, listChanges } from "./change-log.ts";
 import { countedWithoutLog, isWiredElsewhere } from "./device-past.ts";
 
 const RECHECK_MS = MINUTE_MS;
+/**
+ * One edit can move hundreds of sensors, and each of them then writes an entry. For this long after
+ * checking all series, such an entry only leads to a check of its own sensors.
+ */
+const BURST_MS = SECOND_MS;
 
 type WatchedReading = Pick<
   StoredReading,
@@ -60,7 +66,10 @@ interface Sighting {
   readonly reading: WatchedReading;
   readonly measuredMs: Millis;
   readonly state: SeriesChange["state"];
+  readonly entryKey?: string;
 }
+
+const sensorsIn = oncePer((entry: Entry) => readingsIn(entry).map(({ sensor }) => sensor));
 
 /** Whether charts may still repeat a series' last reading, which can be newer than the last check. */
 function isStillShown({ reading, measuredMs, state }: Sighting, nowMs: Millis): boolean {
@@ -73,12 +82,12 @@ export class SeriesWatcher {
    * This Pi's series at the last check, by `keyOfSeries`. That includes those that it has handed
    * over, because its last reading can stay the newest, and only its own notes can end that reading.
    */
-  private seen: ReadonlyMap<string, Sighting> = new Map();
+  private readonly seen = new Map<string, Sighting>();
   /** A description of the series in each of this Pi's entries, by the entry's key. */
   private readonly contents = new Map<string, string>();
   /** The office's devices at the last check. */
   private devices: ReadonlyMap<string, Device> = new Map();
-  /** The monotonic time of the last check. */
+  /** The monotonic time of the last check of all series. */
   private checkedMs: Millis | undefined;
 
   constructor(
@@ -93,28 +102,57 @@ export class SeriesWatcher {
    * that a wrong clock has dated.
    */
   checkIfDue(): void {
-    const sinceMs = this.context.clock.monotonicMs() - (this.checkedMs ?? -Infinity);
-    if (sinceMs >= RECHECK_MS) this.check();
+    if (this.sinceCheckMs() >= RECHECK_MS) this.checkAll();
   }
 
   /** Call this before the entries are recorded, so that a new series can be recognised. */
   noteEntries(entries: readonly Entry[]): void {
     const relevant = entries.filter((entry) => this.mayChangeSeries(entry));
-    if (relevant.length > 0) this.check();
+    if (relevant.length === 0) return;
+
+    const isBurst = this.sinceCheckMs() < BURST_MS && relevant.every(({ key }) => hasReadings(key));
+    if (isBurst) this.checkSensorsOf(relevant);
+    else this.checkAll();
   }
 
-  /** Compares this Pi's latest readings with its log, and notes the differences. */
-  private check(): void {
-    const { mesh, clock } = this.context;
+  private sinceCheckMs(): Millis {
+    return this.context.clock.monotonicMs() - (this.checkedMs ?? -Infinity);
+  }
+
+  private checkAll(): void {
+    const { mesh, clock, replica } = this.context;
     if (mesh.isForgotten || mesh.isClone) return;
 
     const isFirst = this.checkedMs === undefined;
     this.checkedMs = clock.monotonicMs();
-    this.devices = officeDevices(this.context.replica);
+    this.devices = officeDevices(replica);
     if (isFirst) this.noteMisplaced();
 
-    const present = this.findSeries();
-    const before = isFirst ? this.recallJobs(present) : this.seen;
+    const present = this.findSeries(this.listOwnEntries());
+    this.check(present, isFirst ? this.recallJobs(present) : new Map(this.seen));
+  }
+
+  /** Checks the sensors that these entries contain, or used to contain. */
+  private checkSensorsOf(changed: readonly Entry[]): void {
+    const { mesh } = this.context;
+    if (mesh.isForgotten || mesh.isClone) return;
+
+    const keys = new Set(changed.map(({ key }) => key));
+    const sensors = new Set(changed.flatMap(sensorsIn));
+    for (const { entryKey = "", reading } of this.seen.values()) {
+      if (keys.has(entryKey)) sensors.add(reading.sensor);
+    }
+
+    const entries = this.listOwnEntries().filter((entry) =>
+      sensorsIn(entry).some((sensor) => sensors.has(sensor)),
+    );
+    const select = (all: ReadonlyMap<string, Sighting>) =>
+      new Map(all.entries().filter(([, { reading }]) => sensors.has(reading.sensor)));
+    this.check(select(this.findSeries(entries)), select(this.seen));
+  }
+
+  /** Compares this Pi's latest readings with its log, and notes the differences. */
+  private check(present: ReadonlyMap<string, Sighting>, before: ReadonlyMap<string, Sighting>) {
     const channels = new Set([...present.values()].map(({ reading }) => reading.key));
     const deleted = [...before]
       .filter(([key]) => !present.has(key))
@@ -126,7 +164,8 @@ export class SeriesWatcher {
 
     const nowMs = this.findNoteTime();
     const handedOver = deleted.filter(([, sighting]) => isStillShown(sighting, nowMs));
-    this.seen = new Map([...present, ...handedOver]);
+    for (const key of before.keys()) this.seen.delete(key);
+    for (const [key, sighting] of [...present, ...handedOver]) this.seen.set(key, sighting);
     this.append(
       [...present, ...deleted].flatMap(([key, sighting]) =>
         this.compare(sighting, before.get(key), nowMs),
@@ -186,16 +225,21 @@ export class SeriesWatcher {
     return isSameSensor(this.devices.get(id), officeDevices(this.context.replica).get(id));
   }
 
-  private findSeries(): ReadonlyMap<string, Sighting> {
+  private listOwnEntries(): readonly Entry[] {
     const { replica, self } = this.context;
+    return sampleRows(replica.state(self)).map(({ entry }) => entry);
+  }
+
+  private findSeries(entries: readonly Entry[]): ReadonlyMap<string, Sighting> {
     const found = new Map<string, Sighting>();
-    for (const { entry } of sampleRows(replica.state(self))) {
+    for (const entry of entries) {
       for (const reading of readingsIn(entry)) {
         const key = keyOfSeries(reading);
         const state = this.judge(reading);
         // A wireless sensor's outdated reading can remain in another entry for a moment.
         if (state === "gone" && found.has(key)) continue;
-        found.set(key, { reading, measuredMs: writtenAt(entry, reading), state });
+        const measuredMs = writtenAt(entry, reading);
+        found.set(key, { reading, measuredMs, state, entryKey: entry.key });
       }
     }
     return found;
