@@ -358,7 +358,8 @@ test("moving many sensors at once keeps their past, with work in proportion to t
   );
   const before = await pass();
 
-  const { mock: judgements } = context.mock.method(SeriesWatcher.prototype as never, "judge");
+  const watcher = SeriesWatcher.prototype as unknown as { judge(): unknown };
+  const { mock: judgements } = context.mock.method(watcher, "judge");
   const devices = Object.fromEntries(ids.map((id) => [id, { room: "hall" }]));
   await call("PUT /v1/office-file", { devices });
   assert.ok(judgements.callCount() < 5 * ids.length, `${judgements.callCount()} judgements`);
