@@ -15,13 +15,15 @@ import { idOf } from "../../support/example-views.ts";
 
 const MINUTES = 180;
 
-/** A sensor's unchanging value, and the minutes at which it arrives in the room and leaves it. */
-type Stay = readonly [value: number, from: number, to: number];
+const PEAK_MINUTE = 10;
+
+/** A sensor's usual value, the minutes at which it arrives and leaves, and its value in one minute. */
+type Stay = readonly [value: number, from: number, to: number, peak?: number];
 
 function chartOf(kind: Kind, tier: Tier, stays: readonly Stay[], stepMs: number) {
-  const lines = stays.map(([value, from, to], index) => {
+  const lines = stays.map(([value, from, to, peak = value], index) => {
     const readings = Array.from({ length: to - from }, (_, minute) =>
-      bucketOf((from + minute) * MINUTE_MS, value),
+      bucketOf((from + minute) * MINUTE_MS, from + minute === PEAK_MINUTE ? peak : value),
     );
     const run = {
       tier,
@@ -53,6 +55,22 @@ for (const tier of ["raw", "minute", "hour"] as const) {
         [20, 20, 20],
       ],
     );
+  });
+
+  test(`a peak stays combined with a thermometer that leaves shortly before the hour ends (${tier})`, () => {
+    const stays: Stay[] = [
+      [2_000, 0, MINUTES, 4_000],
+      [2_000, 0, 55],
+    ];
+    assert.equal(chartOf("temperature", tier, stays, HOUR_MS)[0]?.max, 30);
+  });
+
+  test(`the motion of a sensor that is only there briefly still shows (${tier})`, () => {
+    const stays: Stay[] = [
+      [0, 0, MINUTES],
+      [0, 8, 12, 1],
+    ];
+    assert.equal(chartOf("motion", tier, stays, HOUR_MS)[0]?.max, 1);
   });
 }
 
