@@ -18,6 +18,7 @@ const SUMMARIES_AFTER_MS = 65_000;
 const IDLE = { percent: 10, seconds: 3 };
 /** Readings and hosts are sent again after this time, so that they never become stale. */
 const REFRESH_MS = 120_000;
+const LEAK_MS = 3_000;
 
 /** The examples in `/openapi.json` use this room. */
 export const ROOM = "meeting-room";
@@ -136,6 +137,9 @@ export class Office {
       await this.send("PUT", `/v1/rules/rule-${at}`, { ...rule, room: this.rooms[at] });
     }
 
+    // The next readings end this leak, so that the office has a past alert.
+    await this.send("POST", "/v1/readings", { sensor: deviceId("sink", ROOM), leak: true });
+    await sleep(LEAK_MS);
     await this.refresh();
     for (const at of range(USUAL.people * scale)) {
       const firstName = FIRST_NAMES[at % FIRST_NAMES.length];

@@ -1,6 +1,7 @@
 // The requests for which the example in `/openapi.json` isn't enough, because it would be cheaper
 // than real use, would be refused, or could only be sent once.
 import { OLIVIA } from "#test/support/administrator";
+import { serveCalendar } from "./calendar.ts";
 import { macOf, type Office, ROOM } from "./office.ts";
 
 export interface Request {
@@ -73,6 +74,12 @@ async function onSilence(office: Office): Promise<Request> {
   const id = alert?.id ?? "";
   await office.send("PUT", `/v1/silences/${encodeURIComponent(id)}`, { for: "1h" });
   return { params: [id] };
+}
+
+async function onUnsilencedAlert(office: Office): Promise<Request> {
+  const { params = [] } = await onSilence(office);
+  await office.send("DELETE", `/v1/silences/${encodeURIComponent(params[0] ?? "")}`);
+  return { params };
 }
 
 async function onTarget(office: Office): Promise<Request> {
@@ -160,6 +167,7 @@ export const REQUESTS: Readonly<Record<string, Prepare>> = {
   },
   "POST /v1/bookings/{room}/extend": onTakenRoom,
   "POST /v1/bookings/{room}/end": onTakenRoom,
+  "POST /v1/calendars/preview": async () => ({ body: { address: await serveCalendar() } }),
 
   "POST /v1/rooms": (_, round) => ({ body: { name: `Library ${round}` } }),
   "PATCH /v1/rooms/{room}": (_, round) => ({
@@ -199,6 +207,7 @@ export const REQUESTS: Readonly<Record<string, Prepare>> = {
   "DELETE /v1/rules/{id}": onNew("/v1/rules", (round) => ({ ...RULE, above: 2_000 + round })),
   "PUT /v1/silences/{alert}": onSilence,
   "DELETE /v1/silences/{alert}": onSilence,
+  "POST /v1/alerts/{id}/acknowledge": onUnsilencedAlert,
 
   "PUT /v1/people/{person}/hosts/{mac}": (_, round) => ({
     params: [`Guest ${round}`, macOf(SPARE_HOST + round)],
@@ -271,10 +280,26 @@ export const COMMAND_ARGUMENTS: Readonly<Record<string, readonly string[]>> = {
   send: ["room-3", "humidity", "45"],
 };
 
+const NEEDS_PHONE = "It needs a phone in the Pi's subnet.";
+const NEEDS_CONFLICT = "It needs two edits during a partition.";
+
 /** The operations and commands that aren't timed, each with the reason. */
 export const LEFT_OUT: Readonly<Record<string, string>> = {
   "DELETE /v1/nodes/{node}": "It can only be done once.",
   "POST /v1/nodes/{node}/restart": "It ends the process.",
+  "POST /v1/setup": "It can only be done once.",
+  "GET /v1/me": NEEDS_PHONE,
+  "DELETE /v1/me": NEEDS_PHONE,
+  "POST /v1/me/request": NEEDS_PHONE,
+  "DELETE /v1/me/request": NEEDS_PHONE,
+  "GET /v1/conflicts/{id}": NEEDS_CONFLICT,
+  "DELETE /v1/conflicts/{id}": NEEDS_CONFLICT,
+  "POST /v1/conflicts/{id}/restore": NEEDS_CONFLICT,
+  "GET /v1/subnets/{subnet}": "It needs a Pi that scans its subnet.",
+  "GET /v1/discovered-devices/{id}": "It needs hardware.",
+  "GET /v1/packages/{sha256}": "It needs an installed package.",
+  "POST /v1/updates/rollout/resume": "It needs a failed update.",
+  "DELETE /v1/releases/{id}": "It needs a removed plug that stays unreachable.",
   "watercooler watch": "It runs until it is stopped.",
   "watercooler mcp": "It runs until it is stopped.",
 };
