@@ -7,7 +7,7 @@ export interface Question {
   readonly path: string;
   readonly body: string | undefined;
   readonly limitMs: number;
-  /** The admin token for requests that change something. */
+  /** The admin token for requests that change something, and for reading people's hosts. */
   readonly token: string;
 }
 
@@ -26,7 +26,9 @@ function answer({ id, method, path, body, limitMs, token }: Question): void {
     process.send?.({ id, status, text } satisfies Reply);
   };
   const authorization = `Bearer ${token}`;
-  const headers = method === "GET" ? {} : { "content-type": "application/json", authorization };
+  const readHeaders = path === "/v1/people" ? { authorization } : {};
+  const writeHeaders = { "content-type": "application/json", authorization };
+  const headers = method === "GET" ? readHeaders : writeHeaders;
   const options = { host: "127.0.0.1", port: 8080, method, path, headers, agent: false };
   const asked = request(options, (response) => {
     let text = "";
