@@ -13,8 +13,8 @@ const skip = given === undefined && "needs a virtual Pi. Run: npm run tool -- te
 
 /** An emulated Pi needs a part of this time to start the service. */
 const HEALTH_CHECK_S = 90;
-/** The service starts more slowly while the Pi boots. A real Pi is given 600 s. */
-const HEALTH_CHECK_AT_BOOT_S = 240;
+/** This is the default. An emulated Pi can spend all of a shorter check on booting. */
+const HEALTH_CHECK_AT_BOOT_S = 600;
 const TARGET = "/v1/targets/lab/temperature";
 const SENSOR_WORKS = "grep -q ^sensor /run/watercooler/working";
 /** dpkg has unpacked some files, and none has its final name. */

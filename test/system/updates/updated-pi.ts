@@ -6,8 +6,8 @@ import { until } from "../hardware/watching.ts";
 export const STATE = "/var/lib/watercooler-update";
 export const REQUEST = "/var/lib/watercooler/update-request";
 
-/** Many times longer than needed in a container, and enough for an emulated Pi. */
-const WAIT_MS_MAX = 600_000;
+/** This is enough for an emulated Pi to boot, and then to pass the default health check. */
+const WAIT_MS_MAX = 1_200_000;
 
 /** A container or a virtual Pi. */
 interface UpdatedPi {
