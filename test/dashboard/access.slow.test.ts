@@ -21,6 +21,7 @@ import {
   toggleAccountMenu,
   waitForText,
 } from "./chromium.ts";
+import { failUntilRetried } from "./failing-read.ts";
 import { inspect } from "./inspect.ts";
 import {
   continueToEncryptedPage,
@@ -248,10 +249,9 @@ test("removing an administrator signs them out, and revokes the ticked tokens", 
   await card(bea, "Lab").getByText("Set target").click();
   await until("the target is set", async () => (await target("lab")) === 21);
 
-  await nora.route("**/v1/full-access?*", (route) => route.abort());
+  await failUntilRetried(nora, "**/v1/full-access?*", (route) => route.abort());
   await chooseAction(row(BEA.name), "Remove");
   await dialog().getByRole("alert").waitFor();
-  await nora.unroute("**/v1/full-access?*");
   await button(nora, "Try again").click();
 
   await dialog()

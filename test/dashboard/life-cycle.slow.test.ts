@@ -10,6 +10,7 @@ import { settingsFeature } from "#office/settings/feature";
 import type { RuleDocument, SettingsDocument } from "#office/settings/schemas";
 import { until } from "../support/until.ts";
 import { chooseAction, skip, waitForText } from "./chromium.ts";
+import { failUntilRetried } from "./failing-read.ts";
 import { inspect } from "./inspect.ts";
 import { editRoom } from "./room-page.ts";
 import { serveDashboard, startOffice } from "./served-office.ts";
@@ -73,16 +74,18 @@ test("the dashboard says what a change affects, and helps to repair it", {
       await page.getByRole("link", { name: "Hall", exact: true }).waitFor();
 
       await addRule("lights", { room: "hall", hours: "working", switch: "lamp" });
-      await page.route("**/v1/**/dependents*", (route) => route.fulfill({ status: 400, body: "" }));
+      await failUntilRetried(page, "**/v1/**/dependents*", (route) =>
+        route.fulfill({ status: 400, body: "" }),
+      );
       await chooseAction(page, "Move to another room");
       await press("Lab");
       await dialog.getByText(t("loadFailures.dependents")).waitFor();
       assert.equal(await page.getByText(t("dependents.none")).count(), 0);
       await inspect(page, "move-unknown");
 
-      await page.unrouteAll();
       await press("Try again");
       await dialog.getByRole("listitem").waitFor();
+      await page.unrouteAll();
       await inspect(page, "move-device");
       await press("Keep editing");
       await page.getByText(t("nothingSaved")).waitFor();
