@@ -172,6 +172,7 @@ describe("commands on another computer", { skip: lanMissing() }, () => {
     // An open connection isn't affected, so make `watch` reconnect.
     await pi.kill("SIGTERM");
     pi.start();
+    await until("the Pi answers again", () => fingerprint() !== undefined);
     const watched = await watch.ended;
     assert.equal(watched.code, 69);
     assert.match(watched.stderr, changed);
