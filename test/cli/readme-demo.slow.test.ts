@@ -27,6 +27,24 @@ const OUTPUTS: Readonly<Record<string, RegExp>> = {
   targets: /Lab.* 23/,
 };
 
+/** A query refuses to run on a part of a table. On a busy machine, that can last for a minute. */
+const FETCHING = /This Pi is still fetching the history from the other Pis/;
+
+/** Returns a command's output once the Pi has the history for it. Any other failure is thrown. */
+async function whenFetched(run: () => Promise<{ stdout: string }>): Promise<string> {
+  let output = "";
+  await until("the Pi has fetched the history", async () => {
+    try {
+      output = (await run()).stdout;
+      return true;
+    } catch (error) {
+      if (!FETCHING.test(String(error))) throw error;
+      return false;
+    }
+  });
+  return output;
+}
+
 function resembles(real: Fields, shown: Fields): boolean {
   return Object.entries(shown).every(([field, value]) => {
     // A visitor isn't told when someone left.
@@ -48,8 +66,8 @@ test("the README's commands start the demo and query it", {
   };
   const options = { cwd: inRepository("."), env };
   const shell = ["netns", "exec", computer.name, "sh", "-c"];
-  const type = async (command: string) =>
-    (await promisify(execFile)("ip", [...shell, command], options)).stdout;
+  const type = (command: string) =>
+    whenFetched(() => promisify(execFile)("ip", [...shell, command], options));
 
   const [start = ""] = readmeCommands("Watercooler");
   const demo = spawn("ip", [...shell, `${start} 2>&1`], { ...options, detached: true });
