@@ -15,7 +15,7 @@ export function fillTables(page: string, results: ScaleResults): string {
     plumtree: formatTrees(results),
     growth: formatBenchmark(results.growth),
     "real-nodes": formatBenchmark(results["real-nodes"]),
-    "home-assistant": formatBenchmark(results["home-assistant"]),
+    "home-assistant": formatBenchmark(putOursFirst(results["home-assistant"])),
     gossipsub: formatBenchmark(results.gossipsub),
   };
 
@@ -63,6 +63,12 @@ function formatTrees({ plumtree }: ScaleResults): string {
     ["Simulated nodes", "Senders", "Redundancy", "Last delivery hop", "Reached"],
     ...rows,
   ]);
+}
+
+/** The systems run side by side, so their cells are saved in no particular order. */
+function putOursFirst(results: Results): Results {
+  const ours = results.cells.filter(({ column }) => column.startsWith("Watercooler"));
+  return { ...results, cells: [...new Set([...ours, ...results.cells])] };
 }
 
 function formatBenchmark({ cells, date, machine, node }: Results): string {
