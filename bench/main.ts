@@ -7,7 +7,6 @@ import { cpus, loadavg, tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import { WITH_TSX } from "../test/support/repository.ts";
 import { OtherCheckout } from "./other-checkout.ts";
 import {
   goalsAcrossCheckouts,
@@ -173,7 +172,7 @@ if (!canIsolate) progress("bench", "no network namespace, so others' traffic is 
 /** Returns whether the step succeeded. */
 async function run(name: string, step: "install" | "measure", chosen = options): Promise<boolean> {
   const isIsolated = canIsolate && step === "measure";
-  const program = [process.execPath, WITH_TSX, RUN_SECTION, name, step, JSON.stringify(chosen)];
+  const program = [process.execPath, RUN_SECTION, name, step, JSON.stringify(chosen)];
   const [command = "", ...args] = isIsolated ? ["unshare", ...UNSHARE, ...program] : program;
   const child = spawn(command, args, {
     env: { ...env, BENCH_ADDRESS: isIsolated ? ADDRESS : "127.0.0.1" },

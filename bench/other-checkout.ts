@@ -17,9 +17,11 @@ export class OtherCheckout {
   readonly program: string;
   private readonly usage: string;
   private child: ChildProcess | undefined;
+  private readonly folder: string;
 
   /** Throws with advice if the folder has no benchmark that can wait for this one. */
-  constructor(private readonly folder: string) {
+  constructor(folder: string) {
+    this.folder = folder;
     const output = { cwd: folder, encoding: "utf8" } as const;
     this.usage = spawnSync("npm", [...RUN, "--help"], output).stdout ?? "";
     if (!this.usage.includes("--before-step")) {

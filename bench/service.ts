@@ -15,12 +15,11 @@ export const SERVICE_ENV: NodeJS.ProcessEnv = { ...process.env, ...RUNTIME_ENV }
 export class Pi extends NodeProcess {
   /** More options for Node.js at the next start. */
   flags: readonly string[] = [];
+  readonly program;
 
-  constructor(
-    plan: NodePlan,
-    readonly program = PROGRAM,
-  ) {
+  constructor(plan: NodePlan, program = PROGRAM) {
     super(plan);
+    this.program = program;
   }
 
   override start(config = this.prepare()): void {

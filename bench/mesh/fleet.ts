@@ -19,8 +19,11 @@ export class Fleet {
   readonly children = new Map<number, ChildProcess>();
   private readonly seqs = new Map<number, number>();
   private open = 0;
+  readonly system: System;
 
-  constructor(readonly system: System) {}
+  constructor(system: System) {
+    this.system = system;
+  }
 
   get members(): number[] {
     return [...this.children.keys()];

@@ -48,10 +48,13 @@ export async function measure(options: Options): Promise<void> {
 }
 
 class MeasuredOffice {
-  constructor(
-    private readonly hosts: readonly Host[],
-    private readonly rounds: number,
-  ) {}
+  private readonly hosts: readonly Host[];
+  private readonly rounds: number;
+
+  constructor(hosts: readonly Host[], rounds: number) {
+    this.hosts = hosts;
+    this.rounds = rounds;
+  }
 
   measureColdStart(): Promise<void> {
     return this.measureStart("cold start: all agree", () => waitForAgreement(this.hosts));

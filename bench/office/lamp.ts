@@ -33,9 +33,12 @@ export type Motion = "on" | "off";
 
 /** A lamp emits "on" and "off" for the commands that it gets. */
 export class Lamp extends EventEmitter {
+  private readonly move: (motion: Motion) => unknown;
+
   /** `move` makes the motion sensor in its room report. */
-  constructor(private readonly move: (motion: Motion) => unknown) {
+  constructor(move: (motion: Motion) => unknown) {
     super();
+    this.move = move;
   }
 
   /** Ends the motion and begins it again. Returns the ms until "on", or Infinity after 5 s. */

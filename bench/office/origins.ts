@@ -70,11 +70,10 @@ class Origin {
   private readonly writer: EntryWriter;
   private settings: Uint8Array = new Uint8Array();
   private readonly random: SeededRandom;
+  private readonly index: number;
 
-  constructor(
-    private readonly index: number,
-    root: Identity,
-  ) {
+  constructor(index: number, root: Identity) {
+    this.index = index;
     const identity = newIdentity();
     this.id = identity.id;
     this.credential = firstCredential(root, identity.id);

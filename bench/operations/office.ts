@@ -37,14 +37,17 @@ export class Office {
   changedMs = 0;
   private refreshedMs = -Infinity;
   private pushes = 0;
+  /** The Pi that is measured. */
+  readonly pi: Pi;
+  /** The Pi that gets the router's list, because version 0.9.0 can't store it on the first one. */
+  readonly otherPi: Pi;
+  private readonly scale: number;
 
-  private constructor(
-    /** The Pi that is measured. */
-    readonly pi: Pi,
-    /** The Pi that gets the router's list, because version 0.9.0 can't store it on the first one. */
-    readonly otherPi: Pi,
-    private readonly scale: number,
-  ) {}
+  private constructor(pi: Pi, otherPi: Pi, scale: number) {
+    this.pi = pi;
+    this.otherPi = otherPi;
+    this.scale = scale;
+  }
 
   /** Starts an office with the history of `scale` times as many rooms as the usual one. */
   static async start(scale: number, program?: string): Promise<Office> {

@@ -4,7 +4,6 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { WITH_TSX } from "#test/support/repository";
 import { installZigbee2mqtt } from "./install.mjs";
 
 const CONFIGURATION = {
@@ -17,7 +16,7 @@ const data = mkdtempSync(join(tmpdir(), "watercooler-zigbee-models-"));
 writeFileSync(join(data, "configuration.yaml"), JSON.stringify(CONFIGURATION));
 
 const checker = fileURLToPath(new URL("check-models.ts", import.meta.url));
-const { status } = spawnSync(join(folder, "bin", "node"), [WITH_TSX, checker], {
+const { status } = spawnSync(join(folder, "bin", "node"), [checker], {
   cwd: folder,
   stdio: "inherit",
   env: { ...process.env, ZIGBEE2MQTT_DATA: data },

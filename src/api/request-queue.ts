@@ -71,11 +71,13 @@ export class RequestQueue {
   private readonly running: Record<Lane, number> = { change: 0, read: 0, costly: 0, download: 0 };
   private state: "ready" | "resting" = "ready";
   private turns = 0;
+  private readonly clock: Clock;
+  private readonly timers: Timers;
 
-  constructor(
-    private readonly clock: Clock,
-    private readonly timers: Timers,
-  ) {}
+  constructor(clock: Clock, timers: Timers) {
+    this.clock = clock;
+    this.timers = timers;
+  }
 
   get waitingCount(): number {
     return [...this.lines.values()].reduce((count, line) => count + line.waiting.size, 0);

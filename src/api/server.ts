@@ -37,8 +37,10 @@ export class ApiServer implements Service {
   private httpAddress: Address | undefined;
   private httpsAddress: Address | undefined;
   private shortPortAddress: Address | undefined;
+  private readonly options: ApiOptions;
 
-  constructor(private readonly options: ApiOptions) {
+  constructor(options: ApiOptions) {
+    this.options = options;
     this.ownNames = new OwnNamesReader(options.context.clock);
     this.limits = new ClientLimits(options.context.clock, new Clients(options.facts));
   }

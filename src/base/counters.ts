@@ -25,11 +25,13 @@ export class Counters {
   private readonly values = new Map<string, Map<string, number>>();
   private readonly warnings = new Map<string, Warning>();
   private readonly limits = new Map<string, { readonly fault: Fault; readonly untilMs: Millis }>();
+  private readonly log: Log;
+  private readonly clock: Clock;
 
-  constructor(
-    private readonly log: Log,
-    private readonly clock: Clock,
-  ) {}
+  constructor(log: Log, clock: Clock) {
+    this.log = log;
+    this.clock = clock;
+  }
 
   /** Adds to the counter `name` for one value of its label. */
   add(name: string, label: string, amount = 1): void {

@@ -12,10 +12,10 @@ export const EXIT = {
 
 /** Ends the program with an exit code. The message says what happened, then what to do. */
 export class ExitError extends Error {
-  constructor(
-    readonly code: number,
-    message: string,
-  ) {
+  readonly code: number;
+
+  constructor(code: number, message: string) {
     super(message);
+    this.code = code;
   }
 }

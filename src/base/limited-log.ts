@@ -23,11 +23,13 @@ export class LimitedLog implements Log {
   private repetitions = new Map<string, Repetition>();
   /** "waiting" means that the timer for `endHour` is running. */
   private state: "idle" | "waiting" = "idle";
+  private readonly log: Log;
+  private readonly timers: Timers;
 
-  constructor(
-    private readonly log: Log,
-    private readonly timers: Timers,
-  ) {}
+  constructor(log: Log, timers: Timers) {
+    this.log = log;
+    this.timers = timers;
+  }
 
   write(level: LogLevel, message: string, fields: Parameters<Log["write"]>[2] = {}): void {
     // Somebody who turns on "debug" wants to see everything, and an audit trail must have no gaps.

@@ -6,11 +6,12 @@ import { type Millis, SECOND_MS } from "./time/time.ts";
 export class TokenBucket {
   private tokens: number;
   private refilledMs: Millis = Number.NEGATIVE_INFINITY;
+  private readonly perSecond: number;
+  private readonly burst: number;
 
-  constructor(
-    private readonly perSecond: number,
-    private readonly burst: number,
-  ) {
+  constructor(perSecond: number, burst: number) {
+    this.perSecond = perSecond;
+    this.burst = burst;
     this.tokens = burst;
   }
 

@@ -19,12 +19,16 @@ export class CertificateTrust {
   private unsavedFingerprint: string | undefined;
   /** Why that certificate wasn't saved, until the user has been told. */
   private pendingWarning: string | undefined;
+  private readonly known: KnownCertificates;
+  private readonly notify: (text: string) => void;
 
   constructor(
     { base, form }: NodeAddress,
-    private readonly known: KnownCertificates,
-    private readonly notify: (text: string) => void,
+    known: KnownCertificates,
+    notify: (text: string) => void,
   ) {
+    this.known = known;
+    this.notify = notify;
     this.base = base;
     this.destination = destinationOf(base);
     this.firstCertificate = form === "https" ? "verify" : "trust";

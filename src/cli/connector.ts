@@ -23,14 +23,24 @@ export type Contents = "secret" | "public";
 const NO_TLS_CODES = [NOT_TLS, "ECONNRESET"];
 
 export class Connector {
+  readonly node: NodeAddress;
+  readonly trust: CertificateTrust;
+  /** The path of the Pi's socket file, if the Pi runs on this machine. */
+  private readonly socketFile: string | undefined;
+  /** Sticks to the first IP address that answers, so that all requests reach the same Pi. */
+  readonly address;
+
   constructor(
-    readonly node: NodeAddress,
-    readonly trust: CertificateTrust,
-    /** The path of the Pi's socket file, if the Pi runs on this machine. */
-    private readonly socketFile?: string,
-    /** Sticks to the first IP address that answers, so that all requests reach the same Pi. */
-    readonly address = new PinnedAddress(),
-  ) {}
+    node: NodeAddress,
+    trust: CertificateTrust,
+    socketFile?: string,
+    address = new PinnedAddress(),
+  ) {
+    this.node = node;
+    this.trust = trust;
+    this.socketFile = socketFile;
+    this.address = address;
+  }
 
   /** Whether this user can open the Pi's socket file, whose requests need no token. */
   async hasRootAccess(): Promise<boolean> {

@@ -10,7 +10,11 @@ import type { HostAndPort } from "#client/node/pi-socket";
 
 /** A folder with a PEM file for each address. The files also work with `curl --cacert`. */
 export class KnownCertificates {
-  constructor(private readonly folder: string) {}
+  private readonly folder: string;
+
+  constructor(folder: string) {
+    this.folder = folder;
+  }
 
   /** Returns a path such as `FOLDER/watercooler.local_8080.pem`. */
   fileOf({ host, port }: HostAndPort): string {

@@ -12,8 +12,11 @@ type FindAddresses = (host: string) => Promise<LookupAddress[]>;
 export class PinnedAddress {
   private addresses: Promise<LookupAddress[]> | undefined;
   private answered: LookupAddress | undefined;
+  private readonly find: FindAddresses;
 
-  constructor(private readonly find: FindAddresses = (host) => dns.lookup(host, { all: true })) {}
+  constructor(find: FindAddresses = (host) => dns.lookup(host, { all: true })) {
+    this.find = find;
+  }
 
   /** Pass this as a connection's `lookup` option. It queries the system's resolver only once. */
   readonly lookup: LookupFunction = (host, options, done) => {

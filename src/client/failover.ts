@@ -94,11 +94,13 @@ export class Failover<Socket extends LiveSocket> {
   /** The origins that have been tried in this round. */
   private tried: "home" | "all" = "home";
   private isStopped = false;
+  private readonly platform: Platform<Socket>;
+  private readonly listener: FailoverListener;
 
-  constructor(
-    private readonly platform: Platform<Socket>,
-    private readonly listener: FailoverListener,
-  ) {}
+  constructor(platform: Platform<Socket>, listener: FailoverListener) {
+    this.platform = platform;
+    this.listener = listener;
+  }
 
   /** The live socket, if there is one. */
   get socket(): Socket | undefined {

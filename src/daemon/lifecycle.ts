@@ -18,11 +18,13 @@ interface ServiceLists {
 export class NodeLifecycle implements Service {
   private readonly started: Service[] = [];
   private stoppingAsRemoved: Promise<void> | undefined;
+  private readonly context: Pick<NodeContext, "mesh" | "log">;
+  private readonly lists: ServiceLists;
 
-  constructor(
-    private readonly context: Pick<NodeContext, "mesh" | "log">,
-    private readonly lists: ServiceLists,
-  ) {}
+  constructor(context: Pick<NodeContext, "mesh" | "log">, lists: ServiceLists) {
+    this.context = context;
+    this.lists = lists;
+  }
 
   /** Rejects if a service fails to start. Call `stop` in that case too. */
   async start(): Promise<void> {

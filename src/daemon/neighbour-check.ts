@@ -35,8 +35,11 @@ export class NeighbourCheck implements Service {
   private found: readonly Fault[] = [];
   /** Cancels the next check. Undefined while the service is stopped. */
   private cancel: (() => void) | undefined;
+  private readonly context: FeatureContext;
 
-  constructor(private readonly context: FeatureContext) {}
+  constructor(context: FeatureContext) {
+    this.context = context;
+  }
 
   start(): void {
     this.cancel = this.context.timers.set(FIRST_CHECK_MS, () => void this.run());

@@ -44,8 +44,10 @@ export class OfficeAddress implements OfficeHost, Service {
   readonly listen: string;
   private readonly startedS: number;
   private loggedConflictAddress: unknown;
+  private readonly context: FeatureContext;
 
-  constructor(private readonly context: FeatureContext) {
+  constructor(context: FeatureContext) {
+    this.context = context;
     const { api } = context.config;
     this.name = api.officeName;
     this.listen = splitListen(api.listen || (api.https?.listen ?? "")).host || "localhost";

@@ -109,8 +109,11 @@ class SplitUnit {
   private mode = MODE.off;
   private setpoint = 24;
   private isCooling = false;
+  private readonly intakeDegC: () => number;
 
-  constructor(private readonly intakeDegC: () => number) {}
+  constructor(intakeDegC: () => number) {
+    this.intakeDegC = intakeDegC;
+  }
 
   answer(type: number, fields: Buffer): readonly number[] {
     switch (type) {

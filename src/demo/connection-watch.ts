@@ -14,9 +14,12 @@ export class ConnectionWatch {
   private readonly neighbours = new Map<string, readonly string[]>();
   private beforeChange = new Map(this.neighbours);
   private newUntilMs: Millis = 0;
+  private readonly groups: () => readonly (readonly PiProcess[])[];
 
   /** `groups` returns the running Pis as one group, or as one per half during a partition. */
-  constructor(private readonly groups: () => readonly (readonly PiProcess[])[]) {}
+  constructor(groups: () => readonly (readonly PiProcess[])[]) {
+    this.groups = groups;
+  }
 
   /** Asks each Pi for its neighbours. If a Pi doesn't respond, its previous answer is kept. */
   async poll(): Promise<void> {

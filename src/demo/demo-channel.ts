@@ -54,8 +54,11 @@ export class DemoChannel {
   away: readonly NodeId[] = [];
   private readonly waiting = new Map<number, (answer: DemoAnswer) => void>();
   private lastNumber = 0;
+  readonly network: NetworkPlan;
 
-  private constructor(readonly network: NetworkPlan) {}
+  private constructor(network: NetworkPlan) {
+    this.network = network;
+  }
 
   /** Returns the channel, or undefined if this process wasn't started by the demo. */
   static open(): DemoChannel | undefined {

@@ -142,11 +142,10 @@ export class DemoNetworks implements LocalNetworks {
   private readonly talkers: readonly DemoHost[];
   private readonly hosts: readonly DemoHost[];
   private readonly answeredAtMs = new Map<DemoHost, Millis>();
+  private readonly wallMs: () => Millis;
 
-  constructor(
-    plan: NetworkPlan,
-    private readonly wallMs: () => Millis,
-  ) {
+  constructor(plan: NetworkPlan, wallMs: () => Millis) {
+    this.wallMs = wallMs;
     const { startMs, size, piCount, piNumber } = plan;
     const { mac, ip } = piAt(piNumber);
     const pis = Array.from({ length: piCount }, (_, number) => piAt(number));

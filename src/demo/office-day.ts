@@ -30,11 +30,13 @@ interface Stay {
 export class OfficeDay {
   /** Caches the last result of `places`. It starts with NaN, which matches no time. */
   private latest = { atMs: Number.NaN, places: placesAt(new Date(0)) };
+  readonly startMs: Millis;
+  readonly office;
 
-  constructor(
-    readonly startMs: Millis,
-    readonly office = SMALL_OFFICE,
-  ) {}
+  constructor(startMs: Millis, office = SMALL_OFFICE) {
+    this.startMs = startMs;
+    this.office = office;
+  }
 
   peopleIn(room: string, wallMs: Millis): number {
     return this.places(wallMs).filter((place) => place === room).length;
@@ -127,17 +129,18 @@ export class DemoRoom {
   private atMs: Millis | undefined;
   private energyKwh = 0;
   private drunkG = 0;
+  readonly day: OfficeDay;
+  readonly name: string;
+  readonly wiring: Wiring | undefined;
 
   /**
    * `name` is the room's key, and `wiring` describes the emulated sensor chips of its Pi. In a room
    * without `wiring`, all readings are pushed to the Pi's API.
    */
-  constructor(
-    readonly day: OfficeDay,
-    readonly name: string,
-    seed: number,
-    readonly wiring?: Wiring,
-  ) {
+  constructor(day: OfficeDay, name: string, seed: number, wiring?: Wiring) {
+    this.day = day;
+    this.name = name;
+    this.wiring = wiring;
     const planned = day.office.rooms.find(({ key }) => key === name);
     this.plan = planned ?? { ...ORDINARY_AIR, key: name, name: nameOfRoomKey(name) };
     this.air = new SimulatedRoom(new SeededRandom(seed), this.plan);

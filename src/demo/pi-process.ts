@@ -51,8 +51,10 @@ export class PiProcess {
   private generation = 0;
   /** The Pis in the other half of a network partition. */
   private away: readonly NodeId[] = [];
+  private readonly plan: PiProcessPlan;
 
-  constructor(private readonly plan: PiProcessPlan) {
+  constructor(plan: PiProcessPlan) {
+    this.plan = plan;
     this.id = plan.id;
     this.name = plan.name;
     this.rooms = plan.rooms;

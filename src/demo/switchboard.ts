@@ -34,16 +34,17 @@ export class Switchboard {
   private isPartitioned = false;
   /** The halves that have set a target during this partition. */
   private readonly halvesWithTarget = new Set<number>();
+  private readonly pis: readonly PiProcess[];
+  private readonly ended: AbortSignal;
 
   /**
    * Starts answering the Pis' requests. Changes are refused until `open` is called, because the
    * demo needs all Pis to set up its office. They are also refused once `ended` aborts, so that no
    * Pi starts while the demo is stopping.
    */
-  constructor(
-    private readonly pis: readonly PiProcess[],
-    private readonly ended: AbortSignal,
-  ) {
+  constructor(pis: readonly PiProcess[], ended: AbortSignal) {
+    this.pis = pis;
+    this.ended = ended;
     // The mesh picture orders the Pis by name, so a straight line can separate these two halves.
     const sorted = [...pis].sort((a, b) => compareNaturally(a.name, b.name));
     const second = sorted.slice(0, Math.floor(pis.length / 2));

@@ -42,12 +42,13 @@ export class Wiring {
   readonly emergencies = { leak: false, overheating: false };
   private values = new Map<Kind, number>();
   private readonly chips = new Set<ChipName>([THERMOMETER, "scd4x"]);
+  private readonly pi: NodeId;
+  readonly path: string;
 
   /** Creates the board's file at `path`. */
-  constructor(
-    private readonly pi: NodeId,
-    readonly path: string,
-  ) {
+  constructor(pi: NodeId, path: string) {
+    this.pi = pi;
+    this.path = path;
     writeBoardFile(path, {});
   }
 

@@ -41,9 +41,12 @@ export class Witness {
   private disruption: Disruption | undefined;
   /** The sensor whose wire has been pulled, with the state that its Pi last reported. */
   private sensor: { readonly pi: PiProcess; readonly id: string; state: string } | undefined;
+  private readonly groups: () => readonly (readonly PiProcess[])[];
 
   /** `groups` returns the Pis as one group, or as one group per half during a partition. */
-  constructor(private readonly groups: () => readonly (readonly PiProcess[])[]) {}
+  constructor(groups: () => readonly (readonly PiProcess[])[]) {
+    this.groups = groups;
+  }
 
   /** Polls the Pis until `ended` aborts, and then rejects. */
   async watch(ended: AbortSignal): Promise<void> {

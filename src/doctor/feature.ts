@@ -93,11 +93,13 @@ export class Doctor implements Service {
   private hasRun = false;
   /** Cancels the next run. It is undefined while the service is stopped. */
   private cancel: (() => void) | undefined;
+  private readonly context: FeatureContext;
+  private readonly examine: () => Promise<readonly Finding[]>;
 
-  constructor(
-    private readonly context: FeatureContext,
-    private readonly examine: () => Promise<readonly Finding[]>,
-  ) {}
+  constructor(context: FeatureContext, examine: () => Promise<readonly Finding[]>) {
+    this.context = context;
+    this.examine = examine;
+  }
 
   start(): void {
     this.cancel = this.context.timers.set(FIRST_MS, () => void this.run());

@@ -55,12 +55,15 @@ export class SupplyWatch implements Service {
   private goodSamples = 0;
   private isStopped = false;
   private cancel: (() => void) | undefined;
+  private readonly files: Files;
+  private readonly timers: Timers;
+  private readonly onChange: () => void;
 
-  constructor(
-    private readonly files: Files,
-    private readonly timers: Timers,
-    private readonly onChange: () => void,
-  ) {}
+  constructor(files: Files, timers: Timers, onChange: () => void) {
+    this.files = files;
+    this.timers = timers;
+    this.onChange = onChange;
+  }
 
   stop(): void {
     this.isStopped = true;

@@ -29,16 +29,22 @@ export interface Call<Params = unknown, Query = unknown, Body = unknown> {
 export class Refused extends DiagnosisError {
   /** Further fields for the response, which say what became of each part of the request. */
   outcome?: object;
+  /** The HTTP status, which must be 400 or higher. */
+  readonly status: number;
+  readonly errors: WriteRefusal["errors"] | undefined;
+  /** Headers for the response, such as `Retry-After`. */
+  readonly headers: Readonly<Record<string, string>> | undefined;
 
   constructor(
-    /** The HTTP status, which must be 400 or higher. */
-    readonly status: number,
+    status: number,
     detail: Diagnosis,
-    readonly errors?: WriteRefusal["errors"],
-    /** Headers for the response, such as `Retry-After`. */
-    readonly headers?: Readonly<Record<string, string>>,
+    errors?: WriteRefusal["errors"],
+    headers?: Readonly<Record<string, string>>,
   ) {
     super(detail);
+    this.status = status;
+    this.errors = errors;
+    this.headers = headers;
   }
 }
 
@@ -59,11 +65,25 @@ export interface StreamedFile {
 
 /** A response that is already encoded, such as an image, or that needs a status of its own. */
 export class Encoded {
+  /** The media type of the body. */
+  readonly type: string;
+  readonly body: string | Uint8Array;
+  readonly http: {
+    readonly status?: number;
+    readonly headers?: Readonly<Record<string, string>>;
+    /**
+     * Provides a file to stream instead of `body`, or throws `Refused`. It isn't called for a HEAD
+     * request. `ended` aborts when the file has been sent, or the client has gone.
+     */
+    readonly openFile?: (ended: AbortSignal) => Promise<StreamedFile>;
+    /** The text that follows `body`. Each part is computed when the client is ready for it. */
+    readonly rest?: AsyncIterableIterator<string>;
+  };
+
   constructor(
-    /** The media type of the body. */
-    readonly type: string,
-    readonly body: string | Uint8Array,
-    readonly http: {
+    type: string,
+    body: string | Uint8Array,
+    http: {
       readonly status?: number;
       readonly headers?: Readonly<Record<string, string>>;
       /**
@@ -74,7 +94,11 @@ export class Encoded {
       /** The text that follows `body`. Each part is computed when the client is ready for it. */
       readonly rest?: AsyncIterableIterator<string>;
     } = {},
-  ) {}
+  ) {
+    this.type = type;
+    this.body = body;
+    this.http = http;
+  }
 }
 
 /** Creates a response from a document that has already been serialised as JSON. */

@@ -100,15 +100,25 @@ export class Hyparview {
   private shuffleBackoffMs: Millis = 0;
   private probeAtMs: Millis = 0;
   private failedProbes = 0;
+  private readonly self: NodeId;
+  private readonly addresses: () => readonly Address[];
+  private readonly parameters: HyparviewParameters;
+  private readonly random: Random;
+  private readonly isUnheard: (id: NodeId) => boolean;
 
   /** `isUnheard` returns true if no entry from a peer has ever arrived, by any route. */
   constructor(
-    private readonly self: NodeId,
-    private readonly addresses: () => readonly Address[],
-    private readonly parameters: HyparviewParameters,
-    private readonly random: Random,
-    private readonly isUnheard: (id: NodeId) => boolean = () => false,
+    self: NodeId,
+    addresses: () => readonly Address[],
+    parameters: HyparviewParameters,
+    random: Random,
+    isUnheard: (id: NodeId) => boolean = () => false,
   ) {
+    this.self = self;
+    this.addresses = addresses;
+    this.parameters = parameters;
+    this.random = random;
+    this.isUnheard = isUnheard;
     this.views = new Views(self, parameters, random);
     this.addressBook = new AddressBook(random, parameters);
     this.shuffleAtMs = jittered(random, parameters.shuffleMs, 0.5);

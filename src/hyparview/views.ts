@@ -36,12 +36,19 @@ export class Views {
   readonly passive = new Map<NodeId, Peer>();
   /** Maps a passive peer to the node that told us about it, which is probably its neighbour. */
   private readonly introducers = new Map<NodeId, NodeId>();
+  private readonly self: NodeId;
+  private readonly limits: { readonly activeMax: number; readonly passiveMax: number };
+  private readonly random: Random;
 
   constructor(
-    private readonly self: NodeId,
-    private readonly limits: { readonly activeMax: number; readonly passiveMax: number },
-    private readonly random: Random,
-  ) {}
+    self: NodeId,
+    limits: { readonly activeMax: number; readonly passiveMax: number },
+    random: Random,
+  ) {
+    this.self = self;
+    this.limits = limits;
+    this.random = random;
+  }
 
   get hasRoom(): boolean {
     return this.active.size < this.limits.activeMax;
@@ -159,11 +166,13 @@ interface AddressRecord {
  */
 export class AddressBook {
   private readonly records = new Map<NodeId, AddressRecord>();
+  private readonly random: Random;
+  private readonly limits: HyparviewParameters;
 
-  constructor(
-    private readonly random: Random,
-    private readonly limits: HyparviewParameters,
-  ) {}
+  constructor(random: Random, limits: HyparviewParameters) {
+    this.random = random;
+    this.limits = limits;
+  }
 
   /** Adds a peer or its new addresses. The newest addresses come first. */
   add(peer: Peer): void {

@@ -71,8 +71,11 @@ export class Attempts {
   hasSucceeded = false;
   private lastFailure: { readonly failure: Failure; readonly atMs: Millis } | undefined;
   private failingSinceMs: Millis = 0;
+  private readonly clock: Clock;
 
-  constructor(private readonly clock: Clock) {}
+  constructor(clock: Clock) {
+    this.clock = clock;
+  }
 
   succeed(): void {
     this.hasSucceeded = true;

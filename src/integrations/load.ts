@@ -42,12 +42,18 @@ export class IntegrationsService implements Service {
   /** The latest restart. Restarts are chained onto this promise, so that they never overlap. */
   private restarting: Promise<void> = Promise.resolve();
   private isStopped = false;
+  private readonly settings: Pick<SharedSettings, "now" | "subscribe">;
+  private readonly context: FeatureContext;
+  private readonly services: NodeServices;
 
   constructor(
-    private readonly settings: Pick<SharedSettings, "now" | "subscribe">,
-    private readonly context: FeatureContext,
-    private readonly services: NodeServices,
+    settings: Pick<SharedSettings, "now" | "subscribe">,
+    context: FeatureContext,
+    services: NodeServices,
   ) {
+    this.settings = settings;
+    this.context = context;
+    this.services = services;
     this.readiness = new Readiness({
       ...context,
       records: new IntegrationRecords(context, context.hash),

@@ -29,8 +29,10 @@ export interface ReadinessContext {
 export class Readiness {
   private readonly startedMs: Millis;
   private connectedMs: Millis | undefined;
+  private readonly context: ReadinessContext;
 
-  constructor(private readonly context: ReadinessContext) {
+  constructor(context: ReadinessContext) {
+    this.context = context;
     this.startedMs = context.clock.monotonicMs();
   }
 

@@ -44,11 +44,13 @@ type RecordsContext = Pick<NodeContext, "self" | "replica" | "clock" | "counters
 export class IntegrationRecords {
   private publishedSystemsJson = "";
   private isStopped = false;
+  private readonly context: RecordsContext;
+  readonly hash: Hash;
 
-  constructor(
-    private readonly context: RecordsContext,
-    readonly hash: Hash,
-  ) {}
+  constructor(context: RecordsContext, hash: Hash) {
+    this.context = context;
+    this.hash = hash;
+  }
 
   get self(): NodeId {
     return this.context.self;

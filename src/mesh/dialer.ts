@@ -23,8 +23,11 @@ interface Attempt {
 export class Dialer {
   private readonly active = new Map<Address, Attempt>();
   private waiting: { readonly address: Address; readonly attempt: Attempt }[] = [];
+  private readonly dial: (address: Address, expected: NodeId | undefined) => void;
 
-  constructor(private readonly dial: (address: Address, expected: NodeId | undefined) => void) {}
+  constructor(dial: (address: Address, expected: NodeId | undefined) => void) {
+    this.dial = dial;
+  }
 
   /** Dials a peer, unless a dial is already in progress. Returns false if it has no address. */
   dialPeer({ id, addresses }: Peer): boolean {

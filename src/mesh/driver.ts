@@ -97,8 +97,10 @@ export class MeshDriver {
   private readonly entryListeners = new Set<(entries: readonly Entry[]) => void>();
   private readonly overlayListeners = new Set<() => void>();
   private readonly directListeners = new Set<(from: NodeId, content: Uint8Array) => void>();
+  private readonly parts: MeshDriverParts;
 
-  constructor(private readonly parts: MeshDriverParts) {
+  constructor(parts: MeshDriverParts) {
+    this.parts = parts;
     this.clones = new CloneWatch(parts.replica);
     this.quota = new Quota(parts.replica, parts.self, parts.rules.tables);
     this.removals = new Removals({

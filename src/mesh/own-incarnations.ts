@@ -50,8 +50,11 @@ export class OwnIncarnations {
   private firstFormerMs: Millis | undefined;
   private cancelTimer: () => void = () => {};
   private isCloneReported = false;
+  private readonly parts: OwnIncarnationsParts;
 
-  constructor(private readonly parts: OwnIncarnationsParts) {}
+  constructor(parts: OwnIncarnationsParts) {
+    this.parts = parts;
+  }
 
   /** True once this process has yielded to a clone and stopped writing. */
   get isClone(): boolean {
@@ -153,8 +156,11 @@ export class OwnIncarnations {
  */
 export class CloneWatch {
   private known: ReadonlySet<NodeId> = new Set();
+  private readonly replica: Replica;
 
-  constructor(private readonly replica: Replica) {}
+  constructor(replica: Replica) {
+    this.replica = replica;
+  }
 
   /** Checks a new entry of any origin. Returns true if it is the first sign of a clone. */
   observe(entry: Entry): boolean {

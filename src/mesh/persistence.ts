@@ -58,14 +58,18 @@ export class Persistence {
   /** How often the store had been reopened when we last checked. */
   private reopened = 0;
   private flushedMs: Millis;
+  private readonly store: Store;
+  private readonly replica: Replica;
+  private readonly self: NodeId;
+  private readonly clock: Clock;
+  private readonly tables: TableSet;
 
-  constructor(
-    private readonly store: Store,
-    private readonly replica: Replica,
-    private readonly self: NodeId,
-    private readonly clock: Clock,
-    private readonly tables: TableSet,
-  ) {
+  constructor(store: Store, replica: Replica, self: NodeId, clock: Clock, tables: TableSet) {
+    this.store = store;
+    this.replica = replica;
+    this.self = self;
+    this.clock = clock;
+    this.tables = tables;
     this.flushedMs = clock.monotonicMs();
   }
 

@@ -36,11 +36,15 @@ const NOTHING: Space = { entries: 0, bytes: 0 };
 
 /** Checks this node's writes against its limits. It only reads the replica. */
 export class Quota {
-  constructor(
-    private readonly replica: Replica,
-    private readonly self: NodeId,
-    private readonly tables: TableSet,
-  ) {}
+  private readonly replica: Replica;
+  private readonly self: NodeId;
+  private readonly tables: TableSet;
+
+  constructor(replica: Replica, self: NodeId, tables: TableSet) {
+    this.replica = replica;
+    this.self = self;
+    this.tables = tables;
+  }
 
   /** Whether this node may write a value. */
   allows(key: string, value: Uint8Array, durability: Durability): boolean {

@@ -43,7 +43,11 @@ export interface RemovalsParts {
 }
 
 export class Removals {
-  constructor(private readonly parts: RemovalsParts) {}
+  private readonly parts: RemovalsParts;
+
+  constructor(parts: RemovalsParts) {
+    this.parts = parts;
+  }
 
   /** Stores new removals and the data that must outlive the removed nodes, and disconnects them. */
   handle({ entries, survivors }: AppliedRemovals): void {

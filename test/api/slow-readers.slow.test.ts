@@ -7,7 +7,6 @@ import { fileURLToPath } from "node:url";
 import { writeHistory } from "../support/generated-history.ts";
 import { lanMissing } from "../support/lan.ts";
 import { RealOffice } from "../support/real-office.ts";
-import { WITH_TSX } from "../support/repository.ts";
 import { until } from "../support/until.ts";
 
 const ADDRESSES = 40;
@@ -34,7 +33,7 @@ test("slow readers with many addresses can't stop a Pi", { skip: lanMissing() },
   await writeHistory(pi, { rooms, days: 7 });
   await pi.up();
 
-  const command = [process.execPath, WITH_TSX, READERS, pi.api + WEEK, String(ADDRESSES)];
+  const command = [process.execPath, READERS, pi.api + WEEK, String(ADDRESSES)];
   const readers = spawn("nsenter", [`--target=${pi.pid}`, "--net", ...command]);
   t.after(() => readers.kill());
   const answers: string[] = [];

@@ -8,11 +8,13 @@ const HEARTBEAT = JSON.stringify({ type: "change" });
 
 class FakeSocket {
   isClosed = false;
+  readonly origin: string;
+  readonly events: SocketEvents;
 
-  constructor(
-    readonly origin: string,
-    readonly events: SocketEvents,
-  ) {}
+  constructor(origin: string, events: SocketEvents) {
+    this.origin = origin;
+    this.events = events;
+  }
 
   close(): void {
     this.isClosed = true;

@@ -5,7 +5,6 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import test from "node:test";
 import { promisify } from "node:util";
-import { WITH_TSX } from "../support/repository.ts";
 
 const MODULE = new URL("../../src/daemon/service/dashboard-check.ts", import.meta.url);
 
@@ -19,6 +18,6 @@ test("the health check contacts the Pi directly, even if the environment names a
   const env = { NODE_USE_ENV_PROXY: "1", http_proxy: "http://127.0.0.1:9" };
   const script = `import("${MODULE}").then(({ checkPage }) =>
     checkPage([{ scheme: "http", host: "127.0.0.1", port: ${port} }], ""))`;
-  const check = promisify(execFile)(process.execPath, [WITH_TSX, "--eval", script], { env });
+  const check = promisify(execFile)(process.execPath, ["--eval", script], { env });
   await assert.rejects(check, /GET \/ returned status 500/);
 });

@@ -25,7 +25,10 @@ export function copyReleaseFiles(folder: string): void {
 
 /** An owner who publishes releases from a clone in a new folder, with a throwaway key. */
 export class ReleaseOwner {
-  constructor(readonly folder: string) {
+  readonly folder: string;
+
+  constructor(folder: string) {
+    this.folder = folder;
     copyReleaseFiles(folder);
   }
 

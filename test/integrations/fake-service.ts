@@ -16,11 +16,12 @@ export class FakeService implements ChatService {
   /** Replace it to delay the chat's confirmation of a message that has already arrived. */
   confirmation = async (): Promise<void> => {};
   private receive: (question: ChatQuestion) => void = () => {};
+  private readonly delivered: (what: "announcement" | "answer", text: string) => void;
 
   /** `delivered` is told of each message that arrives. */
-  constructor(
-    private readonly delivered: (what: "announcement" | "answer", text: string) => void,
-  ) {}
+  constructor(delivered: (what: "announcement" | "answer", text: string) => void) {
+    this.delivered = delivered;
+  }
 
   ask(message: string, receivedBy: ChatQuestion["receivedBy"]): void {
     this.receive({ message, text: message, channel: "town", receivedBy, done: () => {} });

@@ -211,12 +211,14 @@ export class FixtureNode {
   private reaches = true;
   private isUp = true;
   private callback = () => {};
+  private readonly fixture: Fixture;
+  readonly name: string;
+  private readonly more: Partial<MqttSettings>;
 
-  constructor(
-    private readonly fixture: Fixture,
-    readonly name: string,
-    private readonly more: Partial<MqttSettings>,
-  ) {
+  constructor(fixture: Fixture, name: string, more: Partial<MqttSettings>) {
+    this.fixture = fixture;
+    this.name = name;
+    this.more = more;
     this.bridge = this.make();
   }
 

@@ -29,8 +29,10 @@ const KITCHEN = {
 class Listener {
   readonly newest = new Map<string, string>();
   readonly times = new Map<string, number>();
+  readonly client: MqttClient;
 
-  constructor(readonly client: MqttClient) {
+  constructor(client: MqttClient) {
+    this.client = client;
     client.on("message", (topic, payload) => {
       const text = payload.toString();
       if (text === "") this.newest.delete(topic);

@@ -197,12 +197,12 @@ class PusherFixture {
   readonly clock = new ManualClock();
   readonly readings = new Map<string, ReadingView>();
   readonly pusher: Pusher;
+  readonly sink: InfluxSink;
+  readonly url: string;
 
-  private constructor(
-    readonly sink: InfluxSink,
-    readonly url: string,
-    settings: Partial<InfluxSettings>,
-  ) {
+  private constructor(sink: InfluxSink, url: string, settings: Partial<InfluxSettings>) {
+    this.sink = sink;
+    this.url = url;
     const { clock } = this;
     const context = {
       records: {

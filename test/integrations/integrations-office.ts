@@ -24,11 +24,13 @@ export class IntegrationsOffice {
   nodes: readonly NodeProcess[] = [];
   readonly http = new HttpSink();
   readonly broker = new MqttSink();
+  slack: FakeSlack;
+  mattermost: FakeMattermost;
 
-  private constructor(
-    public slack: FakeSlack,
-    public mattermost: FakeMattermost,
-  ) {}
+  private constructor(slack: FakeSlack, mattermost: FakeMattermost) {
+    this.slack = slack;
+    this.mattermost = mattermost;
+  }
 
   static async start(context: TestContext): Promise<IntegrationsOffice> {
     const office = new IntegrationsOffice(await FakeSlack.start(), await FakeMattermost.start());

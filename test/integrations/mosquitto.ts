@@ -22,11 +22,13 @@ export class Mosquitto {
   readonly caFile = join(this.folder, "ca.pem");
   readonly passwordFile = join(this.folder, "password");
   private child: ChildProcess | undefined;
+  private readonly plainPort: number;
+  private readonly tlsPort: number;
 
-  private constructor(
-    private readonly plainPort: number,
-    private readonly tlsPort: number,
-  ) {}
+  private constructor(plainPort: number, tlsPort: number) {
+    this.plainPort = plainPort;
+    this.tlsPort = tlsPort;
+  }
 
   static async prepare(): Promise<Mosquitto> {
     const [plain = 0, tls = 0] = await freePorts(2);

@@ -40,8 +40,11 @@ export class Checks {
   private readonly knownAtDeletion = new Map<string, MergedWrites>();
   /** The latest time that each identity's wall clock ever showed. */
   private readonly wallMs = new Map<NodeId, Millis>();
+  private readonly world: CheckedWorld;
 
-  constructor(private readonly world: CheckedWorld) {}
+  constructor(world: CheckedWorld) {
+    this.world = world;
+  }
 
   /** Called with the entries that a host accepted or wrote. */
   onEntries(host: SimHost, entries: readonly Entry[]): void {

@@ -9,12 +9,14 @@ export const STARTED_WALL_MS = Date.UTC(2026, 0, 5, 8);
 export class SimClock implements Clock, Timers {
   private stepMs: Millis = 0;
   private bootedMs: Millis = 0;
+  private readonly scheduler: Scheduler;
+  private readonly rate: number;
 
   /** `rate` is the clock's speed, such as 1.0001 for 100 ppm too fast. */
-  constructor(
-    private readonly scheduler: Scheduler,
-    private readonly rate: number,
-  ) {}
+  constructor(scheduler: Scheduler, rate: number) {
+    this.scheduler = scheduler;
+    this.rate = rate;
+  }
 
   wallMs(): Millis {
     return STARTED_WALL_MS + this.stepMs + this.scheduler.nowMs * this.rate;

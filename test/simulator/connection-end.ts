@@ -34,11 +34,13 @@ export class ConnectionEnd {
   held: Uint8Array[] = [];
   bytesIn = 0;
   bytesOut = 0;
+  readonly transport: Endpoint;
+  readonly initiator: Initiator;
 
-  constructor(
-    readonly transport: Endpoint,
-    readonly initiator: Initiator,
-  ) {}
+  constructor(transport: Endpoint, initiator: Initiator) {
+    this.transport = transport;
+    this.initiator = initiator;
+  }
 
   /**
    * The node that opened the connection. Of two crossed connections both ends keep the smaller

@@ -24,13 +24,22 @@ export interface SimLan {
 export class SimDiscovery implements Discovery {
   private listener: ((hint: Hint) => void) | undefined;
   private askedMs = Number.NEGATIVE_INFINITY;
+  private readonly own: SimTransport;
+  private readonly segment: SimLan;
+  private readonly random: Random;
+  private readonly later: (spanMs: number, callback: () => void) => void;
 
   constructor(
-    private readonly own: SimTransport,
-    private readonly segment: SimLan,
-    private readonly random: Random,
-    private readonly later: (spanMs: number, callback: () => void) => void,
-  ) {}
+    own: SimTransport,
+    segment: SimLan,
+    random: Random,
+    later: (spanMs: number, callback: () => void) => void,
+  ) {
+    this.own = own;
+    this.segment = segment;
+    this.random = random;
+    this.later = later;
+  }
 
   async start(listener: (hint: Hint) => void): Promise<void> {
     this.open(listener);

@@ -71,12 +71,13 @@ export class SimHost {
   /** Name that the key is made from. A cloned disk has the key of another host. */
   readonly identity: string;
   private readonly machine: string;
+  readonly name: string;
+  readonly parts: HostParts;
 
   /** `name` is also the host's address. */
-  constructor(
-    readonly name: string,
-    readonly parts: HostParts,
-  ) {
+  constructor(name: string, parts: HostParts) {
+    this.name = name;
+    this.parts = parts;
     this.identity = parts.identity ?? name;
     this.machine = parts.machine ?? name;
     this.id = parts.member?.signer.id ?? nodeIdOfKey(keyOfName(this.identity));

@@ -57,12 +57,15 @@ export class Network {
   watch: ((from: string, to: string, message: Message) => void) | undefined;
   private readonly transports = new Map<string, Endpoint>();
   private readonly blocked = new Map<string, number>();
+  readonly scheduler: Scheduler;
+  private readonly random: Random;
+  private readonly trace: Trace;
 
-  constructor(
-    readonly scheduler: Scheduler,
-    private readonly random: Random,
-    private readonly trace: Trace,
-  ) {}
+  constructor(scheduler: Scheduler, random: Random, trace: Trace) {
+    this.scheduler = scheduler;
+    this.random = random;
+    this.trace = trace;
+  }
 
   /** Connects a process to the network. It replaces the host's previous process. */
   attach(transport: Endpoint): void {

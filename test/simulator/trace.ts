@@ -12,9 +12,12 @@ export class Trace {
   private high = 0x9e3779b9;
   private readonly words = new Map<string, number>();
   lines = 0;
+  private readonly print: ((line: string) => void) | undefined;
 
   /** `print` receives every line. Without it, only the hash is kept. */
-  constructor(private readonly print?: (line: string) => void) {}
+  constructor(print?: (line: string) => void) {
+    this.print = print;
+  }
 
   /** Logs an event of a host. `other` is a peer or a detail. */
   note(atMs: Millis, host: string, what: string, other = ""): void {

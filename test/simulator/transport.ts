@@ -21,15 +21,23 @@ export class SimTransport implements ConnectionTransport, Endpoint {
 
   readonly host: string;
   readonly self: NodeId;
+  readonly owner: ConnectionOwner;
+  private readonly network: Network;
+  /** Passes an event to the process if it runs. */
+  private readonly emit: (event: ConnectionEvent) => void;
+  /** Returns why this node refuses connections to a peer, or undefined if it accepts them. */
+  readonly refusalOf: (peer: ConnectionOwner) => ConnectionFailure | undefined;
 
   constructor(
-    readonly owner: ConnectionOwner,
-    private readonly network: Network,
-    /** Passes an event to the process if it runs. */
-    private readonly emit: (event: ConnectionEvent) => void,
-    /** Returns why this node refuses connections to a peer, or undefined if it accepts them. */
-    readonly refusalOf: (peer: ConnectionOwner) => ConnectionFailure | undefined,
+    owner: ConnectionOwner,
+    network: Network,
+    emit: (event: ConnectionEvent) => void,
+    refusalOf: (peer: ConnectionOwner) => ConnectionFailure | undefined,
   ) {
+    this.owner = owner;
+    this.network = network;
+    this.emit = emit;
+    this.refusalOf = refusalOf;
     this.host = owner.host;
     this.self = owner.self;
   }

@@ -1,10 +1,10 @@
 /** Thrown when an invariant does not hold. */
 export class Violation extends Error {
-  constructor(
-    readonly invariant: string,
-    detail: string,
-  ) {
+  readonly invariant: string;
+
+  constructor(invariant: string, detail: string) {
     super(`${invariant}: ${detail}`);
+    this.invariant = invariant;
     this.name = "Violation";
   }
 }

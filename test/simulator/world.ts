@@ -52,8 +52,10 @@ export class World implements SimLan {
   private violation: Violation | undefined;
   private readonly nodeRules = new NodeRules((rule, host, detail) => this.fail(rule, host, detail));
   private readonly memberIds = new Set<NodeId>();
+  readonly options: WorldOptions;
 
-  constructor(readonly options: WorldOptions) {
+  constructor(options: WorldOptions) {
+    this.options = options;
     this.trace = new Trace(options.print);
     this.random = new SeededRandom(options.seed);
     this.network = new Network(this.scheduler, this.random.fork(), this.trace);

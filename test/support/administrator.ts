@@ -74,8 +74,11 @@ export const ADMIN_TOKEN: TokenRequest = { name: "Tests", role: "admin" };
 
 /** The holder of an API token or a session token, which works on every Pi that has heard of it. */
 export class TokenHolder extends ApiUser {
-  constructor(readonly token: string) {
+  readonly token: string;
+
+  constructor(token: string) {
     super();
+    this.token = token;
   }
 
   /** The id of the API token or the session. */
@@ -99,8 +102,11 @@ export class TokenHolder extends ApiUser {
 
 /** Root on the Pi with this data folder. */
 export class Root extends ApiUser {
-  constructor(private readonly dataDir: string) {
+  private readonly dataDir: string;
+
+  constructor(dataDir: string) {
     super();
+    this.dataDir = dataDir;
   }
 
   protected async fetchAuthorized(url: string, init: Init): Promise<Response> {

@@ -14,11 +14,11 @@ type Send = (method: Method, path: string, body?: unknown) => Promise<unknown>;
 
 /** A request that a Pi has refused. The status is 0 if the Pi did not answer. */
 export class HttpError extends Error {
-  constructor(
-    readonly status: number,
-    text: string,
-  ) {
+  readonly status: number;
+
+  constructor(status: number, text: string) {
     super(`HTTP ${status}: ${text}`);
+    this.status = status;
   }
 }
 

@@ -14,12 +14,22 @@ export const START_MS_MAX = 30_000;
 
 /** Three nodes of one mesh, and a fourth that starts with a copy of the first one's card. */
 export class ClonedOffice {
+  private readonly office: RealOffice;
+  readonly original: NodeProcess;
+  readonly witnesses: readonly [NodeProcess, NodeProcess];
+  readonly copy: NodeProcess;
+
   private constructor(
-    private readonly office: RealOffice,
-    readonly original: NodeProcess,
-    readonly witnesses: readonly [NodeProcess, NodeProcess],
-    readonly copy: NodeProcess,
-  ) {}
+    office: RealOffice,
+    original: NodeProcess,
+    witnesses: readonly [NodeProcess, NodeProcess],
+    copy: NodeProcess,
+  ) {
+    this.office = office;
+    this.original = original;
+    this.witnesses = witnesses;
+    this.copy = copy;
+  }
 
   /** `copyPrefix` returns the command that starts the copy, which can use files in the folder. */
   static async make(

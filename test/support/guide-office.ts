@@ -39,10 +39,13 @@ export function guideOfficeMissing(): string | false {
 
 /** A page on the laptop. */
 export class Tab {
-  constructor(
-    readonly page: Page,
-    private readonly office: GuideOffice,
-  ) {}
+  readonly page: Page;
+  private readonly office: GuideOffice;
+
+  constructor(page: Page, office: GuideOffice) {
+    this.page = page;
+    this.office = office;
+  }
 
   /** The Pi that sends the live data, as the sidebar names it. The wall has no sidebar. */
   async servingPi(): Promise<Host> {

@@ -23,11 +23,10 @@ export class Device {
   /** The name of its network namespace. */
   readonly space: string;
   private readonly cable: string;
+  readonly mac: string;
 
-  constructor(
-    name: string,
-    readonly mac: string,
-  ) {
+  constructor(name: string, mac: string) {
+    this.mac = mac;
     this.space = `${PREFIX}${name}`;
     this.cable = `dev-${name}`;
     ip("netns", "add", this.space);

@@ -79,13 +79,11 @@ net.createServer((from) => require("node:stream").pipeline(from, net.connect(pro
  */
 export class LanPlug extends AnnouncedDevice {
   private readonly doors: Server[] = [];
+  private readonly served: ServedPlug;
 
-  private constructor(
-    lan: Lan,
-    private readonly served: ServedPlug,
-    address: string,
-  ) {
+  private constructor(lan: Lan, served: ServedPlug, address: string) {
     super(lan, served.plug.mac, address);
+    this.served = served;
   }
 
   static async start(lan: Lan, plug: FakePlug, address: string): Promise<LanPlug> {

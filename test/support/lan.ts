@@ -8,7 +8,6 @@ import { HttpError, type Method, requestChanges } from "./change-requests.ts";
 import { PACKAGE_HINTS, PROGRAM } from "./cli-harness.ts";
 import { type DeviceLists, devicesOf } from "./devices.ts";
 import { RealOffice } from "./real-office.ts";
-import { WITH_TSX } from "./repository.ts";
 import { RUNTIME_ENV } from "./service-unit.ts";
 import { until } from "./until.ts";
 
@@ -90,13 +89,19 @@ export class Host {
   command: readonly string[] | undefined;
   /** More environment variables of its process. */
   env: Readonly<NodeJS.ProcessEnv> = {};
+  readonly number: number;
+  readonly office: RealOffice;
+  private readonly wallClock: string | undefined;
 
   constructor(
-    readonly number: number,
-    readonly office: RealOffice,
-    private readonly wallClock: string | undefined,
+    number: number,
+    office: RealOffice,
+    wallClock: string | undefined,
     more: object = {},
   ) {
+    this.number = number;
+    this.office = office;
+    this.wallClock = wallClock;
     this.name = `${PREFIX}${number}`;
     this.address = `10.77.0.${number + 1}`;
     ip("netns", "add", this.name);
@@ -161,7 +166,6 @@ export class Host {
   start(...options: readonly string[]): void {
     const command = this.command ?? [
       process.execPath,
-      ...(this.program.endsWith(".ts") ? [WITH_TSX] : []),
       this.program,
       "up",
       "--config",

@@ -4,8 +4,11 @@ import type { Timers } from "#base/time/timers";
 /** A clock for tests and the simulator. It only moves when `advance` is called. */
 export class ManualClock implements Clock {
   private elapsedMs: Millis = 0;
+  private startedWallMs: Millis;
 
-  constructor(private startedWallMs: Millis = Date.UTC(2026, 0, 1)) {}
+  constructor(startedWallMs: Millis = Date.UTC(2026, 0, 1)) {
+    this.startedWallMs = startedWallMs;
+  }
 
   wallMs(): Millis {
     return this.startedWallMs + this.elapsedMs;
@@ -34,8 +37,11 @@ interface PendingTimer {
 /** Timers for tests. They only fire when `advance` is called. */
 export class ManualTimers implements Timers {
   private pending: PendingTimer[] = [];
+  private readonly clock: ManualClock;
 
-  constructor(private readonly clock: ManualClock) {}
+  constructor(clock: ManualClock) {
+    this.clock = clock;
+  }
 
   get count(): number {
     return this.pending.length;

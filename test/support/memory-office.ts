@@ -135,13 +135,16 @@ export class MemoryPi {
   /** The code for `POST /v1/setup`. Set it to make this the first Pi of a new office. */
   setupCode: string | undefined;
   private starts = 0;
+  readonly office: MemoryOffice;
+  readonly host: SimHost;
+  /** The configuration file of its next process. */
+  yaml: string;
 
-  constructor(
-    readonly office: MemoryOffice,
-    readonly host: SimHost,
-    /** The configuration file of its next process. */
-    public yaml: string,
-  ) {}
+  constructor(office: MemoryOffice, host: SimHost, yaml: string) {
+    this.office = office;
+    this.host = host;
+    this.yaml = yaml;
+  }
 
   /** Starts a process with the entries on the Pi's disk, and the history in `dataDir`, or none. */
   async start(dataDir = mkdtempSync(join(this.office.folder, this.host.name))): Promise<void> {

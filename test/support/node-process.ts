@@ -85,8 +85,11 @@ export class NodeProcess {
   private newDevices: DeviceLists | undefined;
   private addedDevices = "[[],[]]";
   private boardFile: string | undefined;
+  readonly plan: NodePlan;
 
-  constructor(readonly plan: NodePlan) {}
+  constructor(plan: NodePlan) {
+    this.plan = plan;
+  }
 
   get pid(): number | undefined {
     return this.child?.pid;

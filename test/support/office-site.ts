@@ -23,16 +23,20 @@ export class Site {
   readonly self: NodeId;
   readonly replica: Replica;
   private readonly writer: EntryWriter;
+  private readonly number: number;
+  readonly name: string;
+  /** How many milliseconds its clock is ahead. */
+  private readonly aheadMs;
+  private readonly ownTables;
+  /** Two processes of one node need different seeds. */
+  private readonly seed;
 
-  constructor(
-    private readonly number: number,
-    readonly name: string,
-    /** How many milliseconds its clock is ahead. */
-    private readonly aheadMs = 0,
-    private readonly ownTables = tables,
-    /** Two processes of one node need different seeds. */
-    private readonly seed = 0,
-  ) {
+  constructor(number: number, name: string, aheadMs = 0, ownTables = tables, seed = 0) {
+    this.number = number;
+    this.name = name;
+    this.aheadMs = aheadMs;
+    this.ownTables = ownTables;
+    this.seed = seed;
     this.self = nodeIdOfKey(new Uint8Array(32).fill(number));
     const trust = { ...simTrust, verify: () => true, admit: () => true };
     this.replica = new Replica(portsWith(trust, tables));

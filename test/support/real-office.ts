@@ -33,9 +33,12 @@ export class RealOffice {
   readonly nodes: NodeProcess[] = [];
   private admitted = 0;
   private sharedAdminToken: Promise<TokenHolder> | undefined;
+  readonly root: Identity;
 
   /** Call `remove` at the end, or use `empty` or `start`. `root` is the key of the office. */
-  constructor(readonly root: Identity = newOfficeKey()) {}
+  constructor(root: Identity = newOfficeKey()) {
+    this.root = root;
+  }
 
   /** An office without Pis. It is removed when the test ends. */
   static empty(context: TestContext, root?: Identity): RealOffice {

@@ -9,6 +9,3 @@ export const ROOT = fileURLToPath(new URL("../../", import.meta.url));
 export function inRepository(path: string): string {
   return join(ROOT, path);
 }
-
-/** The option that lets a child process of Node.js load TypeScript, in any working directory. */
-export const WITH_TSX = `--import=${import.meta.resolve("tsx")}`;

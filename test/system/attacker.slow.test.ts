@@ -10,7 +10,6 @@ import { phoneChange } from "#office/people/changes";
 import type { ReadingDocument, TargetDocument } from "#office/rooms/schemas";
 import { OLIVIA } from "../support/administrator.ts";
 import { Lan, lanMissing } from "../support/lan.ts";
-import { WITH_TSX } from "../support/repository.ts";
 import { until } from "../support/until.ts";
 import { Capture, captureMissing, framesOf, streamsTo } from "./capture.ts";
 
@@ -103,7 +102,7 @@ test("an attacker on the LAN can't read names or change anything", {
   assert.deepEqual([before.target, before.nodes.length], [21, 2]);
 
   await a.saveCertificate();
-  const command = ["netns", "exec", attacker.name, process.execPath, WITH_TSX, SCRIPT];
+  const command = ["netns", "exec", attacker.name, process.execPath, SCRIPT];
   const args = [...command, a.address, capture.path, FAMILY_NAME, MAC];
   const { stdout } = await promisify(execFile)("ip", args, { timeout: PLAY_MS_MAX });
   const attempts = stdout

@@ -25,11 +25,13 @@ export const captureMissing = () => programMissing("tcpdump");
 export class Capture {
   private child: ChildProcess | undefined;
   private log = "";
+  private readonly namespace: string;
+  readonly path: string;
 
-  constructor(
-    private readonly namespace: string,
-    readonly path: string,
-  ) {}
+  constructor(namespace: string, path: string) {
+    this.namespace = namespace;
+    this.path = path;
+  }
 
   async start(): Promise<void> {
     const tcpdump = ["tcpdump", "--interface=br0", "--relinquish-privileges=root"];

@@ -4,7 +4,6 @@ import test from "node:test";
 import { fileURLToPath } from "node:url";
 import { mountsMissing } from "../mesh/store/store-own-mounts.ts";
 import { fakeTimeMissing } from "../support/lan.ts";
-import { WITH_TSX } from "../support/repository.ts";
 import type { ChaosDocument } from "./chaos/report.ts";
 
 const CHAOS = fileURLToPath(new URL("./chaos/chaos.ts", import.meta.url));
@@ -15,7 +14,7 @@ const ROUNDS = "22";
 test("after every kind of fault all nodes agree and have all acknowledged writes", {
   skip,
 }, () => {
-  const args = [WITH_TSX, CHAOS, "--seed", "1", "--rounds", ROUNDS, "--duration", "2h", "--json"];
+  const args = [CHAOS, "--seed", "1", "--rounds", ROUNDS, "--duration", "2h", "--json"];
   const { status, stdout, stderr } = spawnSync(process.execPath, args, { encoding: "utf8" });
   const { violation, rounds } = JSON.parse(stdout) as ChaosDocument;
   assert.equal(violation, null);

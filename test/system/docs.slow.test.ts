@@ -16,7 +16,7 @@ import { fileSchema } from "#config/schema";
 import { EXAMPLE_KEY } from "#feature/fields";
 import { deviceSchema } from "#firmware-bridge/catalogue";
 import { SettingsPi } from "../office/settings/settings-pi.ts";
-import { ROOT, WITH_TSX } from "../support/repository.ts";
+import { ROOT } from "../support/repository.ts";
 
 const PAGES = [
   ...["README.md", "CONTRIBUTING.md", "SECURITY.md", "src/README.md"],
@@ -44,7 +44,7 @@ function blocksOf(page: string): readonly Block[] {
 }
 
 test("the generated pages match the program", () => {
-  execFileSync(process.execPath, [WITH_TSX, "scripts/docs.ts", "--check"], { cwd: ROOT });
+  execFileSync(process.execPath, ["scripts/docs.ts", "--check"], { cwd: ROOT });
 });
 
 const silent = { version: "", stdout: () => {}, stderr: () => {}, env: {} };

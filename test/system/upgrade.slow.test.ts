@@ -7,7 +7,6 @@ import type { HistoryDocument } from "#office/history/schemas";
 import type { MeshDocument } from "#office/nodes/schemas";
 import { NodeProcess } from "../support/node-process.ts";
 import { RealOffice } from "../support/real-office.ts";
-import { WITH_TSX } from "../support/repository.ts";
 import { until } from "../support/until.ts";
 import { NEXT_KEY, NEXT_WIRE } from "./next-wire.ts";
 
@@ -17,7 +16,7 @@ const LOG_CHARS_MAX = 1_000;
 
 /** The same node with another version of the program. */
 function withVersion({ plan }: NodeProcess, program: string): NodeProcess {
-  return new NodeProcess({ ...plan, prefix: [process.execPath, WITH_TSX, program] });
+  return new NodeProcess({ ...plan, prefix: [process.execPath, program] });
 }
 
 async function waitForAgreement(nodes: readonly NodeProcess[]): Promise<void> {

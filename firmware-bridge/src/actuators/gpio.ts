@@ -19,11 +19,13 @@ export class GpioActuator implements ActuatorDriver {
   private readonly open: OpenOutputLine;
   private line: Promise<OutputLine> | undefined;
   private state: Switched | undefined;
+  private readonly config: GpioActuatorConfig;
 
   constructor(
-    private readonly config: GpioActuatorConfig,
+    config: GpioActuatorConfig,
     { openLine = openOutputLine }: Pick<ActuatorDeps, "openLine">,
   ) {
+    this.config = config;
     this.open = openLine;
   }
 

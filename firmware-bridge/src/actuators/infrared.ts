@@ -21,8 +21,11 @@ interface InfraredConfig {
 export class InfraredActuator implements ActuatorDriver {
   /** The device doesn't return to a safe state by itself when commands stop arriving. */
   readonly hasTimer = false;
+  private readonly config: InfraredConfig;
 
-  constructor(private readonly config: InfraredConfig) {}
+  constructor(config: InfraredConfig) {
+    this.config = config;
+  }
 
   async switch(state: Switched): Promise<void> {
     const code = state === "on" ? this.config.on_code : this.config.off_code;

@@ -25,11 +25,10 @@ export class MqttActuator implements MqttPlugDriver {
   /** The last reported state. "other" means that it was neither on nor off. */
   private reported: Switched | "other" | undefined;
   private hasReportedSinceCommand = true;
+  private readonly config: MqttActuatorConfig;
 
-  constructor(
-    private readonly config: MqttActuatorConfig,
-    { openBroker }: Pick<ActuatorDeps, "openBroker">,
-  ) {
+  constructor(config: MqttActuatorConfig, { openBroker }: Pick<ActuatorDeps, "openBroker">) {
+    this.config = config;
     const { safe, on_text, off_text, state_topic: topic } = config;
 
     // The device has a timer if the command that leaves the safe state contains `{seconds}`.

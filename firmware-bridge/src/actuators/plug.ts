@@ -43,11 +43,12 @@ export class PlugFinder {
   address: string;
   private mac: string | undefined;
   private loginPauseEndsMs: Millis = 0;
+  private readonly config: LanConfig;
+  private readonly deps: LanDeps;
 
-  constructor(
-    private readonly config: LanConfig,
-    private readonly deps: LanDeps,
-  ) {
+  constructor(config: LanConfig, deps: LanDeps) {
+    this.config = config;
+    this.deps = deps;
     this.address = config.address;
     this.mac = parseMac(config.mac ?? "");
   }

@@ -42,11 +42,12 @@ export class ShellyClient {
   private login: DigestLogin | undefined;
   /** The scheme, host and port at which the device has last proved its MAC address. */
   private origin: string;
+  private readonly config: LanConfig;
+  private readonly deps: LanDeps;
 
-  constructor(
-    private readonly config: LanConfig,
-    private readonly deps: LanDeps,
-  ) {
+  constructor(config: LanConfig, deps: LanDeps) {
+    this.config = config;
+    this.deps = deps;
     this.finder = new PlugFinder(config, deps);
     this.origin = originOf(config.address);
   }
@@ -123,11 +124,13 @@ export class ShellyClient {
  */
 class DigestLogin {
   private count = 0;
+  private readonly challenge: string;
+  private readonly password: string;
 
-  constructor(
-    private readonly challenge: string,
-    private readonly password: string,
-  ) {}
+  constructor(challenge: string, password: string) {
+    this.challenge = challenge;
+    this.password = password;
+  }
 
   /** Returns the `Authorization` header for the next `POST /rpc`. The user is always "admin". */
   next(): string {

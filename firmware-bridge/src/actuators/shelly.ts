@@ -75,11 +75,12 @@ export class ShellyActuator implements ActuatorDriver {
   readonly hasTimer = true;
   private readonly shelly: ShellyClient;
   private powerOnSetting = { state: "", validUntilMs: Number.NEGATIVE_INFINITY };
+  private readonly config: PlugConfig;
+  private readonly deps: ActuatorDeps;
 
-  constructor(
-    private readonly config: PlugConfig,
-    private readonly deps: ActuatorDeps,
-  ) {
+  constructor(config: PlugConfig, deps: ActuatorDeps) {
+    this.config = config;
+    this.deps = deps;
     this.shelly = new ShellyClient(config, deps);
   }
 

@@ -21,11 +21,12 @@ interface UrlActuatorConfig {
 
 export class UrlActuator implements ActuatorDriver {
   readonly hasTimer: boolean;
+  private readonly config: UrlActuatorConfig;
+  private readonly deps: Pick<ActuatorDeps, "request">;
 
-  constructor(
-    private readonly config: UrlActuatorConfig,
-    private readonly deps: Pick<ActuatorDeps, "request"> = {},
-  ) {
+  constructor(config: UrlActuatorConfig, deps: Pick<ActuatorDeps, "request"> = {}) {
+    this.config = config;
+    this.deps = deps;
     const { safe, on_url, off_url } = config;
 
     // A URL such as `/on?timer={seconds}` makes the device switch back by itself. That only counts

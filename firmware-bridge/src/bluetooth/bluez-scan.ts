@@ -70,11 +70,10 @@ export class BluezScan {
   adapter = "";
   /** Resolves the promise that `start` is waiting for. */
   private resolveActivated = () => {};
+  private readonly hear: (advertisement: Advertisement) => void;
 
-  constructor(
-    busPath: string,
-    private readonly hear: (advertisement: Advertisement) => void,
-  ) {
+  constructor(busPath: string, hear: (advertisement: Advertisement) => void) {
+    this.hear = hear;
     this.bus = new SystemBus(busPath);
     this.bus.onMessage = (message) => this.receive(message);
   }

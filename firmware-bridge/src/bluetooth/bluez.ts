@@ -52,12 +52,15 @@ export class BluezRadio implements Radio {
   private adapterToReset: string | undefined;
   /** Cancels the next retry or the next check for silence. */
   private cancelTimer = () => {};
+  private readonly timers: Timers;
+  private readonly files: SensorFiles;
+  private readonly busPath;
 
-  constructor(
-    private readonly timers: Timers,
-    private readonly files: SensorFiles,
-    private readonly busPath = "/run/dbus/system_bus_socket",
-  ) {}
+  constructor(timers: Timers, files: SensorFiles, busPath = "/run/dbus/system_bus_socket") {
+    this.timers = timers;
+    this.files = files;
+    this.busPath = busPath;
+  }
 
   get isSilentAfterReset(): boolean {
     return (this.silentScans ?? 0) > SILENT_SCANS_UNTIL_RESET;

@@ -61,11 +61,13 @@ export class Scanner {
   /** Cancels the timer that ends the scan. It is only set while a scan is running. */
   private cancelScanTimer: (() => void) | undefined;
   private stopRadio: (() => void) | undefined;
+  private readonly radio: Radio;
+  private readonly deps: SensorDeps;
 
-  constructor(
-    private readonly radio: Radio,
-    private readonly deps: SensorDeps,
-  ) {}
+  constructor(radio: Radio, deps: SensorDeps) {
+    this.radio = radio;
+    this.deps = deps;
+  }
 
   /**
    * Whether an active scan is running, in which the radio asks senders for data instead of only

@@ -11,8 +11,11 @@ export const BLOCKING_COUNT_MAX = 3;
 export class BlockingBudget {
   private running = 0;
   private readonly waiting: (() => void)[] = [];
+  private readonly countMax: number;
 
-  constructor(private readonly countMax: number = BLOCKING_COUNT_MAX) {}
+  constructor(countMax: number = BLOCKING_COUNT_MAX) {
+    this.countMax = countMax;
+  }
 
   /** The number of running operations. */
   get busy(): number {

@@ -40,11 +40,12 @@ export class EmulatedBme280 implements EmulatedChip {
   private pointer = 0;
   /** The measurement in progress, with the number of samples that it takes of each quantity. */
   private measurement: { readonly endsMs: Millis; readonly samples: RawValues } | undefined;
+  private readonly air: () => EmulatedAir;
+  private readonly clock: Pick<Clock, "monotonicMs">;
 
-  constructor(
-    private readonly air: () => EmulatedAir,
-    private readonly clock: Pick<Clock, "monotonicMs">,
-  ) {
+  constructor(air: () => EmulatedAir, clock: Pick<Clock, "monotonicMs">) {
+    this.air = air;
+    this.clock = clock;
     const calibration = [...DIG_T, ...DIG_P].flatMap((word) => [word, word >> 8]);
     this.registers.set(calibration, REGISTER.calib00);
     for (const [register, bytes] of humidityRegisters(DIG_H)) this.registers.set(bytes, register);

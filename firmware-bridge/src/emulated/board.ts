@@ -47,11 +47,10 @@ export class EmulatedBoard {
     // which is the air that the emulated chips measure.
     air: {},
   };
+  private readonly clock: Pick<Clock, "monotonicMs">;
 
-  constructor(
-    state: BoardState,
-    private readonly clock: Pick<Clock, "monotonicMs">,
-  ) {
+  constructor(state: BoardState, clock: Pick<Clock, "monotonicMs">) {
+    this.clock = clock;
     // Start without chips, so that `update` plugs them all in.
     this.state = { ...state, chips: [] };
     this.update(state);

@@ -15,8 +15,11 @@ export interface EmulatedChip {
 /** An I2C bus in memory. It fails with the same errors as a Pi's bus. */
 export class EmulatedI2cBus implements I2cBus {
   private readonly chips = new Map<number, EmulatedChip>();
+  readonly number;
 
-  constructor(readonly number = 1) {}
+  constructor(number = 1) {
+    this.number = number;
+  }
 
   plugIn(address: number, chip: EmulatedChip): void {
     this.chips.set(address, chip);

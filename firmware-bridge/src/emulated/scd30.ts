@@ -40,11 +40,12 @@ export class EmulatedScd30 implements EmulatedChip {
   private lastLongStretchAtMs: Millis;
   private hasMeasured = false;
   private response: number[] = [];
+  private readonly air: () => EmulatedAir;
+  private readonly clock: Pick<Clock, "monotonicMs">;
 
-  constructor(
-    private readonly air: () => EmulatedAir,
-    private readonly clock: Pick<Clock, "monotonicMs">,
-  ) {
+  constructor(air: () => EmulatedAir, clock: Pick<Clock, "monotonicMs">) {
+    this.air = air;
+    this.clock = clock;
     this.lastLongStretchAtMs = clock.monotonicMs();
   }
 

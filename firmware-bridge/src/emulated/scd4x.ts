@@ -41,11 +41,13 @@ export class EmulatedScd4x implements EmulatedChip {
   private readyMs: Millis | undefined;
   private temperatureOffset = SELF_HEATING;
   private response: number[] = [];
+  private readonly air: () => EmulatedAir;
+  private readonly clock: Pick<Clock, "monotonicMs">;
 
-  constructor(
-    private readonly air: () => EmulatedAir,
-    private readonly clock: Pick<Clock, "monotonicMs">,
-  ) {}
+  constructor(air: () => EmulatedAir, clock: Pick<Clock, "monotonicMs">) {
+    this.air = air;
+    this.clock = clock;
+  }
 
   /** Returns the response to the last command, with a checksum after each word. */
   read(length: number): Uint8Array {

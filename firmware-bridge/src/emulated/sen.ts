@@ -43,12 +43,15 @@ export class EmulatedSen implements EmulatedChip {
   /** Error flags are sticky, which means that they stay set until a command clears them. */
   private errors = 0;
   private clearedMs: Millis = 0;
+  private readonly model: string;
+  private readonly air: () => EmulatedAir;
+  private readonly clock: Pick<Clock, "monotonicMs">;
 
-  constructor(
-    private readonly model: string,
-    private readonly air: () => EmulatedAir,
-    private readonly clock: Pick<Clock, "monotonicMs">,
-  ) {}
+  constructor(model: string, air: () => EmulatedAir, clock: Pick<Clock, "monotonicMs">) {
+    this.model = model;
+    this.air = air;
+    this.clock = clock;
+  }
 
   read(length: number): Uint8Array {
     if (this.clock.monotonicMs() < this.busyUntilMs) refuse();

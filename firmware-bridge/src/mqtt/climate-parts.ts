@@ -15,11 +15,15 @@ export const SCHEDULES = ["schedule", "auto", "program", "programming"];
 
 /** Looks up one entity's channels and their values by role. */
 export class ClimateParts {
-  constructor(
-    private readonly link: DiscoveredLink,
-    private readonly entity: string,
-    private readonly clock: DiscoveryDeps["clock"],
-  ) {}
+  private readonly link: DiscoveredLink;
+  private readonly entity: string;
+  private readonly clock: DiscoveryDeps["clock"];
+
+  constructor(link: DiscoveredLink, entity: string, clock: DiscoveryDeps["clock"]) {
+    this.link = link;
+    this.entity = entity;
+    this.clock = clock;
+  }
 
   channel(role: Channel["role"]): Channel | undefined {
     return this.link.device?.withRole(role).find(({ entity }) => entity === this.entity);

@@ -40,11 +40,10 @@ class MqttClimateLink implements ClimateLink {
   private readonly obeyed = new WeakSet<ChannelReport>();
   /** The mode and setpoints after the last change, and whether commands caused that change. */
   private lastChange = { texts: [] as readonly (string | undefined)[], isCommanded: false };
+  private readonly config: MqttClimateConfig;
 
-  constructor(
-    private readonly config: MqttClimateConfig,
-    deps: DiscoveryDeps,
-  ) {
+  constructor(config: MqttClimateConfig, deps: DiscoveryDeps) {
+    this.config = config;
     this.link = new DiscoveredLink(deps, config.discovery_id);
     this.parts = new ClimateParts(this.link, config.entity, deps.clock);
   }

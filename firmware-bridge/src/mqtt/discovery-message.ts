@@ -156,11 +156,15 @@ export function parseDiscovery(source: string, text: string): DiscoveryMessage {
 
 /** Reads an entity's fields by their full or short key, falling back to those of its message. */
 class EntityConfig {
-  constructor(
-    readonly id: string,
-    private readonly fields: Fields,
-    private readonly shared: Fields,
-  ) {}
+  readonly id: string;
+  private readonly fields: Fields;
+  private readonly shared: Fields;
+
+  constructor(id: string, fields: Fields, shared: Fields) {
+    this.id = id;
+    this.fields = fields;
+    this.shared = shared;
+  }
 
   field(key = "", short = key): unknown {
     return this.fields[key] ?? this.fields[short] ?? this.shared[key] ?? this.shared[short];

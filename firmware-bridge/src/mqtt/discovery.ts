@@ -91,6 +91,7 @@ export class MqttDiscovery {
   /** Until this time, we assume that the broker is still sending its retained announcements. */
   private listingUntilMs = -Infinity;
   private cancelCheck: () => void;
+  private readonly deps: DiscoveryDeps;
 
   /** Adds a follower and returns the shared instance. Call `leave` on it when you are done. */
   static follow(deps: DiscoveryDeps, follower: DiscoveryFollower): MqttDiscovery {
@@ -101,7 +102,8 @@ export class MqttDiscovery {
     return discovery;
   }
 
-  private constructor(private readonly deps: DiscoveryDeps) {
+  private constructor(deps: DiscoveryDeps) {
+    this.deps = deps;
     this.broker = deps.openBroker({
       topics: (url, prefix) => {
         if (prefix === "") throw new DiagnosisError(diagnose("mqtt-discovery-off"));

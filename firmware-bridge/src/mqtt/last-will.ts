@@ -50,11 +50,12 @@ export class PlugWithWill implements ActuatorDriver {
   private state: "unused" | "open" | "closed" = "unused";
   private checking: Promise<void> | undefined;
   private cancelCheck: (() => void) | undefined;
+  private readonly plug: MqttPlugDriver;
+  private readonly deps: DiscoveryDeps;
 
-  constructor(
-    private readonly plug: MqttPlugDriver,
-    private readonly deps: DiscoveryDeps,
-  ) {
+  constructor(plug: MqttPlugDriver, deps: DiscoveryDeps) {
+    this.plug = plug;
+    this.deps = deps;
     // The will of the plug's previous Pi may be on its way.
     this.heldMs = this.nowMs();
     this.doubtFrom(this.heldMs);

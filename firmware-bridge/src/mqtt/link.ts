@@ -30,12 +30,12 @@ export class DiscoveredLink {
   private readonly follower: DiscoveryFollower;
   /** When the last command or state request was sent, for each role. */
   private readonly askedMs = new Map<Channel["role"], Millis>();
+  private readonly deps: DiscoveryDeps;
+  private readonly id: string;
 
-  constructor(
-    private readonly deps: DiscoveryDeps,
-    private readonly id: string,
-    events: Omit<DiscoveryFollower, "id"> = {},
-  ) {
+  constructor(deps: DiscoveryDeps, id: string, events: Omit<DiscoveryFollower, "id"> = {}) {
+    this.deps = deps;
+    this.id = id;
     this.follower = { ...events, id };
     this.discovery = MqttDiscovery.follow(deps, this.follower);
   }

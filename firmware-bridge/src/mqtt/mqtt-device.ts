@@ -70,11 +70,13 @@ export class MqttDevice {
   retainOption: RetainOption | undefined;
   /** Until this monotonic time, Zigbee2MQTT may be repeating its cache after a start. */
   private repeatsEndMs = Number.NEGATIVE_INFINITY;
+  about: DiscoveryMessage;
+  private readonly clock: Clock;
 
-  constructor(
-    public about: DiscoveryMessage,
-    private readonly clock: Clock,
-  ) {}
+  constructor(about: DiscoveryMessage, clock: Clock) {
+    this.about = about;
+    this.clock = clock;
+  }
 
   /**
    * Rebuilds `channels` after `sources` or `about` changed. Existing channels keep their reports.

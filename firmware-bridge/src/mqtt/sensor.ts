@@ -35,12 +35,19 @@ export class MqttSensor implements WirelessDriver {
   /** The device's channels and the office's measurements, from which `selected` was derived. */
   private inputs: readonly unknown[] = [];
   private selected: ReturnType<MqttDevice["select"]> | undefined;
+  private readonly deps: DiscoveryDeps & Pick<SensorDeps, "measurements">;
+  private readonly id: string;
+  private readonly chosen: ChosenChannels;
 
   constructor(
-    private readonly deps: DiscoveryDeps & Pick<SensorDeps, "measurements">,
-    private readonly id: string,
-    private readonly chosen: ChosenChannels = {},
-  ) {}
+    deps: DiscoveryDeps & Pick<SensorDeps, "measurements">,
+    id: string,
+    chosen: ChosenChannels = {},
+  ) {
+    this.deps = deps;
+    this.id = id;
+    this.chosen = chosen;
+  }
 
   /** A door, motion or leak sensor may sleep for most of the day, whatever else it measures. */
   get timing() {

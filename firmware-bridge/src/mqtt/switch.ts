@@ -43,11 +43,12 @@ export class MqttSwitch implements MqttPlugDriver {
   private whileOff: { readonly sinceMs: Millis; watts: number; isDrawing: boolean } | undefined;
   private readonly countdown = new Countdown();
   private powerOnSentMs: Millis = Number.NEGATIVE_INFINITY;
+  private readonly config: MqttSwitchConfig;
+  private readonly deps: DiscoveryDeps;
 
-  constructor(
-    private readonly config: MqttSwitchConfig,
-    private readonly deps: DiscoveryDeps,
-  ) {
+  constructor(config: MqttSwitchConfig, deps: DiscoveryDeps) {
+    this.config = config;
+    this.deps = deps;
     this.link = new DiscoveredLink(deps, config.discovery_id);
   }
 

@@ -23,13 +23,21 @@ export class TopicSensor implements WirelessDriver {
   private readonly outage = new Outage();
   private cancelCheck: (() => void) | undefined;
   private isStopped = false;
+  private readonly deps: DiscoveryDeps &
+    Pick<SensorDeps, "hasDelivered" | "lastingNames" | "measurements" | "onRefusal">;
+  private readonly topic: string;
+  private readonly options: LineOptions & { readonly name: string };
 
   constructor(
-    private readonly deps: DiscoveryDeps &
+    deps: DiscoveryDeps &
       Pick<SensorDeps, "hasDelivered" | "lastingNames" | "measurements" | "onRefusal">,
-    private readonly topic: string,
-    private readonly options: LineOptions & { readonly name: string },
-  ) {}
+    topic: string,
+    options: LineOptions & { readonly name: string },
+  ) {
+    this.deps = deps;
+    this.topic = topic;
+    this.options = options;
+  }
 
   /** A measurement changes every day, but a door can stay closed for longer. */
   get silenceMs(): Millis {

@@ -36,11 +36,10 @@ export class MqttValve implements ValveDriver {
    * read from its `topic`, and set through its `command` topic. Either can be missing.
    */
   private readonly parts: ClimateParts;
+  private readonly config: MqttValveConfig;
 
-  constructor(
-    private readonly config: MqttValveConfig,
-    deps: DiscoveryDeps,
-  ) {
+  constructor(config: MqttValveConfig, deps: DiscoveryDeps) {
+    this.config = config;
     this.link = new DiscoveredLink(deps, config.discovery_id);
     this.parts = new ClimateParts(this.link, config.entity, deps.clock);
   }

@@ -21,6 +21,8 @@ export function readBridgeConfig({ topic, text }: BrokerText): unknown {
 /** Turns on the option `retain` of one Zigbee device. */
 export class RetainOption {
   private askedMs: Millis = Number.NEGATIVE_INFINITY;
+  private readonly address: string;
+  private readonly bridgeTopic: string;
 
   /** Returns undefined unless the announcement is about a device of Zigbee2MQTT. */
   static of({ id, availability }: DiscoveryMessage): RetainOption | undefined {
@@ -30,10 +32,10 @@ export class RetainOption {
     return new RetainOption(address, bridgeState.replace(/\/state$/, ""));
   }
 
-  private constructor(
-    private readonly address: string,
-    private readonly bridgeTopic: string,
-  ) {}
+  private constructor(address: string, bridgeTopic: string) {
+    this.address = address;
+    this.bridgeTopic = bridgeTopic;
+  }
 
   get infoTopic(): string {
     return `${this.bridgeTopic}/info`;

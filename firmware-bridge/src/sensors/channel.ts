@@ -86,13 +86,15 @@ export class Channel {
   /** Time stands still while the stages handle a reading, so that their work doesn't age it. */
   private arrivalMs: Millis | undefined;
   private readonly timers = new Map<string, () => void>();
+  readonly device: ChannelDevice;
 
   constructor(
     name: ChannelName,
-    readonly device: ChannelDevice,
+    device: ChannelDevice,
     stages: readonly CreateStage[],
     report: Take,
   ) {
+    this.device = device;
     this.sensor = name.sensor;
     this.kind = name.kind;
     this.heardMs = this.nowMs();

@@ -26,12 +26,19 @@ export class HealthWatch {
   private cancelPatienceTimer: (() => void) | undefined;
   /** Counts how often the sensor has become doubtful in the hour that began at `startedMs`. */
   private hour = { startedMs: Number.NEGATIVE_INFINITY, doubts: 0 };
+  private readonly sensor: string;
+  private readonly patienceMs: Millis;
+  private readonly deps: Pick<SensorDeps, "clock" | "timers" | "log">;
 
   constructor(
-    private readonly sensor: string,
-    private readonly patienceMs: Millis,
-    private readonly deps: Pick<SensorDeps, "clock" | "timers" | "log">,
-  ) {}
+    sensor: string,
+    patienceMs: Millis,
+    deps: Pick<SensorDeps, "clock" | "timers" | "log">,
+  ) {
+    this.sensor = sensor;
+    this.patienceMs = patienceMs;
+    this.deps = deps;
+  }
 
   works(): void {
     this.cancelPatienceTimer?.();

@@ -85,13 +85,16 @@ export class PolledSensor implements Sensor {
   private cancelTimer: (() => void) | undefined;
   private measuring: Promise<void> | undefined;
   private lastReadingMs: Millis = 0;
+  readonly platform: string;
+  private readonly driver: PolledDriver;
+  private readonly config: BaseConfig;
+  private readonly deps: SensorDeps;
 
-  constructor(
-    readonly platform: string,
-    private readonly driver: PolledDriver,
-    private readonly config: BaseConfig,
-    private readonly deps: SensorDeps,
-  ) {
+  constructor(platform: string, driver: PolledDriver, config: BaseConfig, deps: SensorDeps) {
+    this.platform = platform;
+    this.driver = driver;
+    this.config = config;
+    this.deps = deps;
     this.name = config.name;
     this.watch = new HealthWatch(config.name, patienceMs(config), deps);
   }

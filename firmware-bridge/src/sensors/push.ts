@@ -40,11 +40,9 @@ export interface PushedValue {
 
 export class PushSensor extends FilteredSensor {
   private passageListener: ((passage: Passage) => void) | undefined;
+  override readonly config: CommonConfig;
 
-  constructor(
-    override readonly config: CommonConfig,
-    deps: ChannelDevice["deps"],
-  ) {
+  constructor(config: CommonConfig, deps: ChannelDevice["deps"]) {
     // There is no hardware, so `FilteredSensor` gets a driver that does nothing.
     const driver: Sensor = {
       name: config.name,
@@ -55,6 +53,7 @@ export class PushSensor extends FilteredSensor {
       stop: async () => {},
     };
     super(driver, SCRIPT_STAGES, config, deps);
+    this.config = config;
   }
 
   override onPassage(listener: (passage: Passage) => void): void {

@@ -91,12 +91,14 @@ export class SerialDriver implements Sensor {
   private emit: ((reading: Reading) => void) | undefined;
   /** Is told when people pass through a door, if the board counts them. */
   private passageListener: ((passage: Passage) => void) | undefined;
+  private readonly config: BaseConfig & LineOptions;
+  private readonly open: OpenByteStream;
+  private readonly deps: SensorDeps;
 
-  constructor(
-    private readonly config: BaseConfig & LineOptions,
-    private readonly open: OpenByteStream,
-    private readonly deps: SensorDeps,
-  ) {
+  constructor(config: BaseConfig & LineOptions, open: OpenByteStream, deps: SensorDeps) {
+    this.config = config;
+    this.open = open;
+    this.deps = deps;
     this.name = config.name;
     this.portHealth = new HealthWatch(this.name, PORT_PATIENCE_MS, deps);
     this.lineHealth = new HealthWatch(this.name, LINES_PATIENCE_MS, deps);

@@ -76,11 +76,13 @@ export class SimulatedRoom {
   private influenceDegC = 0;
   /** A slow random variation from -2 to 2, which affects the temperature and the humidity. */
   private drift = 0;
+  private readonly random: Random;
+  private readonly traits: RoomTraits;
 
-  constructor(
-    private readonly random: Random,
-    private readonly traits: RoomTraits,
-  ) {}
+  constructor(random: Random, traits: RoomTraits) {
+    this.random = random;
+    this.traits = traits;
+  }
 
   /** Simulates `spanMs` of time, during which each value moves towards its steady state. */
   advance(spanMs: Millis, people: number, influences: readonly Influence[] = []): void {
@@ -162,8 +164,10 @@ export class SimulatedOffice {
   private readonly room: SimulatedRoom;
   /** Shifts the short activity cycle, so that rooms aren't all busy at the same time. */
   private readonly phase: number;
+  private readonly random: Random;
 
-  constructor(private readonly random: Random) {
+  constructor(random: Random) {
+    this.random = random;
     const warmth = 1.5 * (2 * random.next() - 1);
     this.room = new SimulatedRoom(random, { warmth, co2PerPersonPpm: CO2_PER_PERSON_PPM });
     this.phase = random.next();

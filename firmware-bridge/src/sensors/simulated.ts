@@ -28,11 +28,12 @@ export class SimulatedDriver implements Sensor {
   private readonly office: SimulatedOffice;
   private cancelInterval: (() => void) | undefined;
   private lastMs: Millis;
+  private readonly config: SimulatedConfig;
+  private readonly deps: Omit<SensorDeps, "log">;
 
-  constructor(
-    private readonly config: SimulatedConfig,
-    private readonly deps: Omit<SensorDeps, "log">,
-  ) {
+  constructor(config: SimulatedConfig, deps: Omit<SensorDeps, "log">) {
+    this.config = config;
+    this.deps = deps;
     this.name = config.name;
     this.office = new SimulatedOffice(deps.random);
     this.lastMs = deps.clock.monotonicMs() - WARM_UP_MS;

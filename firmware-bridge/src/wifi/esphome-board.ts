@@ -43,13 +43,21 @@ export class Board {
    * The supported entities. Those with duplicate names are omitted, as the library confuses them.
    */
   readonly entities: readonly Entity[];
+  readonly client: EspHomeClient;
+  readonly mac: string;
+  private readonly timers: Timers;
+  private readonly frames: { count: number };
 
   private constructor(
-    readonly client: EspHomeClient,
-    readonly mac: string,
-    private readonly timers: Timers,
-    private readonly frames: { count: number },
+    client: EspHomeClient,
+    mac: string,
+    timers: Timers,
+    frames: { count: number },
   ) {
+    this.client = client;
+    this.mac = mac;
+    this.timers = timers;
+    this.frames = frames;
     const listed = client.entitiesByDevice(undefined);
     this.entities = listed.filter(
       (entity) =>

@@ -39,11 +39,12 @@ class SharedBoard {
   /** Finds the board by its MAC address, because its IP address can change. */
   private readonly finder: PlugFinder;
   private board: Promise<Board> | undefined;
+  private readonly config: LanConfig;
+  private readonly deps: LanDeps;
 
-  private constructor(
-    private readonly config: LanConfig,
-    private readonly deps: LanDeps,
-  ) {
+  private constructor(config: LanConfig, deps: LanDeps) {
+    this.config = config;
+    this.deps = deps;
     this.finder = new PlugFinder(config, deps);
   }
 

@@ -99,13 +99,21 @@ export class WirelessSensor implements Sensor {
   private resumedMs = Number.NEGATIVE_INFINITY;
   private battery: number | undefined;
   private signal: number | undefined;
+  readonly platform: string;
+  private readonly driver: WirelessDriver;
+  private readonly config: BaseConfig;
+  private readonly deps: Pick<SensorDeps, "clock" | "timers">;
 
   constructor(
-    readonly platform: string,
-    private readonly driver: WirelessDriver,
-    private readonly config: BaseConfig,
-    private readonly deps: Pick<SensorDeps, "clock" | "timers">,
+    platform: string,
+    driver: WirelessDriver,
+    config: BaseConfig,
+    deps: Pick<SensorDeps, "clock" | "timers">,
   ) {
+    this.platform = platform;
+    this.driver = driver;
+    this.config = config;
+    this.deps = deps;
     this.name = config.name;
   }
 

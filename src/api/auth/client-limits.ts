@@ -25,11 +25,13 @@ export class ClientLimits {
    * last.
    */
   private readonly buckets = new Map<string, TokenBucket>();
+  private readonly clock: Clock;
+  readonly clients: Clients;
 
-  constructor(
-    private readonly clock: Clock,
-    readonly clients: Clients,
-  ) {}
+  constructor(clock: Clock, clients: Clients) {
+    this.clock = clock;
+    this.clients = clients;
+  }
 
   /**
    * Counts a connection until it closes, or returns false to refuse it. If the quota is used up,

@@ -38,8 +38,11 @@ type ClientFacts = Pick<AccessFacts, "isInFurtherNetwork" | "isTrustedProxy" | "
 export class Clients {
   /** The results of `findMac`, by IPv6 address. Such an address never moves to another computer. */
   private readonly macs = new Map<string, Promise<string | undefined>>();
+  private readonly facts: ClientFacts;
 
-  constructor(private readonly facts: ClientFacts) {}
+  constructor(facts: ClientFacts) {
+    this.facts = facts;
+  }
 
   /** Identifies the other end of a connection, before it has sent anything. It may be a proxy. */
   identifyConnection({ remoteAddress }: Socket): Client {

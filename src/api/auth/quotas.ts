@@ -23,8 +23,11 @@ export interface Place {
 export class Quotas {
   /** The oldest place comes first. */
   private readonly places = new Set<Place>();
+  private readonly max: number;
 
-  constructor(private readonly max: number) {}
+  constructor(max: number) {
+    this.max = max;
+  }
 
   get isFull(): boolean {
     return this.places.size >= this.max;

@@ -50,12 +50,14 @@ export class ApiApp implements RunningApi {
   private readonly queue: RequestQueue;
   /** The number of responses by route and status. Clients can't create new label values. */
   private readonly counts = new Map<string, Metric["samples"][number]>();
+  private readonly options: ApiOptions;
+  private readonly ownNames: OwnNamesReader;
+  private readonly limits: ClientLimits;
 
-  constructor(
-    private readonly options: ApiOptions,
-    private readonly ownNames: OwnNamesReader,
-    private readonly limits: ClientLimits,
-  ) {
+  constructor(options: ApiOptions, ownNames: OwnNamesReader, limits: ClientLimits) {
+    this.options = options;
+    this.ownNames = ownNames;
+    this.limits = limits;
     this.live = new Live(options.context);
     this.authorizer = new Authorizer(options, limits.clients);
     this.queue = new RequestQueue(options.context.clock, systemTimers);

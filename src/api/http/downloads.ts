@@ -52,11 +52,13 @@ export class Downloads {
   /** The oldest response comes first. */
   private readonly unread = new Set<UnreadResponse>();
   private unreadBytes = 0;
+  private readonly queue: RequestQueue;
+  private readonly context: FeatureContext;
 
-  constructor(
-    private readonly queue: RequestQueue,
-    private readonly context: FeatureContext,
-  ) {}
+  constructor(queue: RequestQueue, context: FeatureContext) {
+    this.queue = queue;
+    this.context = context;
+  }
 
   /**
    * Returns the body for a reply, which consists of `first` and the parts of `rest`.

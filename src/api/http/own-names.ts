@@ -44,11 +44,13 @@ export class OwnNamesReader {
   private lastAddressList = "";
   private lookedUpMs: Millis = 0;
   private readonly dnsNames = new Map<string, readonly string[]>();
+  private readonly clock: Clock;
+  private readonly parts: OwnNamesParts;
 
-  constructor(
-    private readonly clock: Clock,
-    private readonly parts: OwnNamesParts = systemNames(),
-  ) {}
+  constructor(clock: Clock, parts: OwnNamesParts = systemNames()) {
+    this.clock = clock;
+    this.parts = parts;
+  }
 
   current(): OwnNames {
     const nowMs = this.clock.monotonicMs();

@@ -69,12 +69,14 @@ class DocumentList {
   private outdated: Set<string> | "all" = "all";
   /** The result of the list's `basisOf` when it was last read. */
   private basis: object | undefined;
+  readonly list: LiveList;
+  private readonly feature: unknown;
+  private readonly context: FeatureContext;
 
-  constructor(
-    readonly list: LiveList,
-    private readonly feature: unknown,
-    private readonly context: FeatureContext,
-  ) {
+  constructor(list: LiveList, feature: unknown, context: FeatureContext) {
+    this.list = list;
+    this.feature = feature;
+    this.context = context;
     this.ignoredFields = new Set(list.ignoredFields);
   }
 
@@ -230,8 +232,10 @@ export class LiveBoard {
   /** The list whose items a reader can choose to show or not. In practice, these are the rooms. */
   readonly selectableList: DocumentList | undefined;
   private readonly lists: readonly DocumentList[];
+  private readonly context: FeatureContext;
 
-  constructor(private readonly context: FeatureContext) {
+  constructor(context: FeatureContext) {
+    this.context = context;
     this.lists = [...context.features].flatMap(([{ live = [] }, feature]) =>
       live.map((list) => new DocumentList(list, feature, context)),
     );

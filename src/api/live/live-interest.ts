@@ -23,9 +23,12 @@ export class LiveInterest {
   private shown: ReadonlySet<string> | undefined;
   /** The items with unsent changes, and when to send each. */
   private readonly postponed = new Map<string, Millis>();
+  private readonly list: string;
 
   /** `list` is the message's field with the keys of the shown items, such as "rooms". */
-  constructor(private readonly list: string) {}
+  constructor(list: string) {
+    this.list = list;
+  }
 
   get showsAll(): boolean {
     return this.shown === undefined;

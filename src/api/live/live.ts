@@ -135,8 +135,10 @@ export class Live {
   private restUntilMs: Millis = Number.NEGATIVE_INFINITY;
 
   private readonly clock: Clock;
+  private readonly context: FeatureContext;
 
-  constructor(private readonly context: FeatureContext) {
+  constructor(context: FeatureContext) {
+    this.context = context;
     this.clock = context.clock;
     this.board = new LiveBoard(context);
     this.unsubscribe = context.subscribe((lists, urgency, entries) => {

@@ -15,7 +15,11 @@ import { fromUtf8, utf8 } from "./bytes.ts";
  * 3.5 times slower.
  */
 export class Malformed {
-  constructor(readonly message: string) {}
+  readonly message: string;
+
+  constructor(message: string) {
+    this.message = message;
+  }
 }
 
 const VARINT_BYTES_MAX = 8;
@@ -125,8 +129,10 @@ export class ByteReader {
   private offset = 0;
   /** The end of the current record. */
   private end: number;
+  private readonly bytes: Uint8Array;
 
-  constructor(private readonly bytes: Uint8Array) {
+  constructor(bytes: Uint8Array) {
+    this.bytes = bytes;
     this.end = bytes.length;
   }
 

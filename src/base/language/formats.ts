@@ -57,11 +57,10 @@ export class Formats {
   readonly locale: string | undefined;
   /** The locale for anything with words, such as the name of a month. */
   readonly wordsLocale: string;
+  readonly language: LanguageCode;
 
-  constructor(
-    readonly language: LanguageCode,
-    locale?: string,
-  ) {
+  constructor(language: LanguageCode, locale?: string) {
+    this.language = language;
     const localeLanguage = locale?.split("-")[0];
     // Ignore a locale that belongs to another of our languages. "21.5" would be wrong in a
     // Portuguese sentence, even if the browser is set to English.

@@ -32,12 +32,13 @@ export async function listenAt(server: Server, listen: string, setting: string):
 }
 
 class ListenError extends Error {
-  constructor(
-    readonly reason: string,
-    readonly fix: string,
-    options: ErrorOptions,
-  ) {
+  readonly reason: string;
+  readonly fix: string;
+
+  constructor(reason: string, fix: string, options: ErrorOptions) {
     super(`${reason} ${fix}`, options);
+    this.reason = reason;
+    this.fix = fix;
   }
 }
 

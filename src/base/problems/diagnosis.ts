@@ -30,8 +30,11 @@ export type Diagnosis = CodedDiagnosis | string;
 
 /** An error that carries a diagnosis. Its message is the English text. */
 export class DiagnosisError extends Error {
-  constructor(readonly diagnosis: Diagnosis) {
+  readonly diagnosis: Diagnosis;
+
+  constructor(diagnosis: Diagnosis) {
     super(englishOf(diagnosis));
+    this.diagnosis = diagnosis;
   }
 }
 

@@ -12,11 +12,11 @@ import { problemSentence } from "./sentence.ts";
 
 /** An error that carries a fault. Its message is the fault's English sentence, for logs. */
 export class FaultError extends Error {
-  constructor(
-    readonly fault: Fault,
-    options?: ErrorOptions,
-  ) {
+  readonly fault: Fault;
+
+  constructor(fault: Fault, options?: ErrorOptions) {
     super(problemSentence(fault, "en"), options);
+    this.fault = fault;
   }
 }
 

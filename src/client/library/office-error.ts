@@ -24,13 +24,11 @@ export class OfficeError extends Error {
   readonly status: number | undefined;
   /** The body of the refusal, which a Pi writes in the format of RFC 9457. */
   readonly problem: unknown;
+  readonly code: OfficeErrorCode;
 
-  constructor(
-    readonly code: OfficeErrorCode,
-    message: string,
-    { status, problem, cause }: Details = {},
-  ) {
+  constructor(code: OfficeErrorCode, message: string, { status, problem, cause }: Details = {}) {
     super(message, cause === undefined ? {} : { cause });
+    this.code = code;
     this.status = status;
     this.problem = problem;
   }

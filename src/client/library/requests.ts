@@ -18,12 +18,14 @@ const ANSWER_MS_MAX = 120_000;
 
 export class Requests {
   private readonly closing = new AbortController();
+  private readonly follower: Follower;
+  /** Explains why no Pi can be reached. */
+  private readonly failure: () => OfficeError;
 
-  constructor(
-    private readonly follower: Follower,
-    /** Explains why no Pi can be reached. */
-    private readonly failure: () => OfficeError,
-  ) {}
+  constructor(follower: Follower, failure: () => OfficeError) {
+    this.follower = follower;
+    this.failure = failure;
+  }
 
   async send(request: Exchange): Promise<unknown> {
     const deadline = AbortSignal.timeout(WAIT_MS_MAX);

@@ -26,12 +26,14 @@ export interface FollowerListener extends FailoverListener {
 
 export class Follower {
   readonly failover: Failover<NodeLiveSocket>;
+  private readonly home: Home;
+  private readonly listener: FollowerListener;
+  private readonly pis;
 
-  constructor(
-    private readonly home: Home,
-    private readonly listener: FollowerListener,
-    private readonly pis = new KnownPis(home.url),
-  ) {
+  constructor(home: Home, listener: FollowerListener, pis = new KnownPis(home.url)) {
+    this.home = home;
+    this.listener = listener;
+    this.pis = pis;
     this.failover = new Failover(
       {
         home: home.url,

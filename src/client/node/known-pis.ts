@@ -21,8 +21,11 @@ export class KnownPis {
   private office: string | undefined;
   private fingerprint: string | undefined;
   private readonly withdrawn = new Set<string>();
+  private readonly home: string;
 
-  constructor(private readonly home: string) {}
+  constructor(home: string) {
+    this.home = home;
+  }
 
   /** Call this with each message of the live socket. */
   note(message: LiveMessage): void {

@@ -16,12 +16,14 @@ export interface PiConnection {
 
 /** A server has answered the WebSocket's handshake with an HTTP error. */
 export class SocketRefused extends Error {
-  constructor(
-    readonly status: number,
-    /** The response's body, which hasn't been validated. */
-    readonly document: unknown,
-  ) {
+  readonly status: number;
+  /** The response's body, which hasn't been validated. */
+  readonly document: unknown;
+
+  constructor(status: number, document: unknown) {
     super(`The live connection was refused with HTTP ${status}.`);
+    this.status = status;
+    this.document = document;
   }
 }
 
@@ -29,8 +31,11 @@ export class NodeLiveSocket implements LiveSocket {
   /** The IP address that the host name has led to. */
   address: string | undefined;
   private readonly closing = new AbortController();
+  readonly origin: string;
 
-  constructor(readonly origin: string) {}
+  constructor(origin: string) {
+    this.origin = origin;
+  }
 
   /** Passes on the messages until the socket ends. Rejects if it ends because of an error. */
   async read(

@@ -21,11 +21,11 @@ export interface Destination {
 }
 
 export class UntrustedCertificate extends Error {
-  constructor(
-    url: string,
-    readonly fingerprint: string,
-  ) {
+  readonly fingerprint: string;
+
+  constructor(url: string, fingerprint: string) {
     super(`The certificate of ${url} isn't trusted. Its fingerprint is ${fingerprint}.`);
+    this.fingerprint = fingerprint;
   }
 }
 

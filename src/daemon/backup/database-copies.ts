@@ -42,11 +42,13 @@ type CopyResult = Result<BackupCopiesDocument, WriteRefusal>;
 
 /** The disk doesn't have enough free space for the copies. */
 export class NoSpace extends Error {
-  constructor(
-    readonly neededMb: number,
-    readonly freeMb: number,
-  ) {
+  readonly neededMb: number;
+  readonly freeMb: number;
+
+  constructor(neededMb: number, freeMb: number) {
     super(`it needs ${neededMb} MB of free space`);
+    this.neededMb = neededMb;
+    this.freeMb = freeMb;
   }
 }
 
@@ -57,11 +59,13 @@ export class DatabaseCopies implements Service {
   private readonly folders = new Set<string>();
   /** Settles when the latest copy has ended. */
   private latestCopy: Promise<unknown> = Promise.resolve();
+  private readonly context: BackupContext;
+  private readonly history: Copyable;
 
-  constructor(
-    private readonly context: BackupContext,
-    private readonly history: Copyable,
-  ) {}
+  constructor(context: BackupContext, history: Copyable) {
+    this.context = context;
+    this.history = history;
+  }
 
   start(): void {
     for (const name of namesIn(this.context.config.dataDir))

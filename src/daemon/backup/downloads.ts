@@ -19,11 +19,13 @@ const RETRY_AFTER = { "Retry-After": "60" };
 export class BackupDownloads {
   /** Aborts when the latest download has ended. */
   private latest: AbortSignal | undefined;
+  private readonly context: FeatureContext;
+  private readonly copies: DatabaseCopies;
 
-  constructor(
-    private readonly context: FeatureContext,
-    private readonly copies: DatabaseCopies,
-  ) {}
+  constructor(context: FeatureContext, copies: DatabaseCopies) {
+    this.context = context;
+    this.copies = copies;
+  }
 
   /** Returns a name such as `lab-pi-2027-01-05.backup`. */
   fileName(): string {

@@ -29,8 +29,10 @@ export class InternetFilter {
   office: () => Pick<OfficeNetworks, "isListed" | "isOutside"> | undefined = () => undefined;
   private lastRefused: { readonly ip: string; readonly atMs: number } | undefined;
   private openExplanations = 0;
+  private readonly clock: Clock;
 
-  constructor(private readonly clock: Clock) {
+  constructor(clock: Clock) {
+    this.clock = clock;
     OPENING_SERVERS.subscribe((server) =>
       gateConnections(server as Server, (socket, passOn) => this.admit(socket, passOn)),
     );

@@ -42,8 +42,10 @@ export class MemoryLimit {
   readonly exceeded = this.stop.signal;
   private readonly path: string;
   private shownUntilMs: Millis = -Infinity;
+  private readonly parts: MemoryParts;
 
-  constructor(private readonly parts: MemoryParts) {
+  constructor(parts: MemoryParts) {
+    this.parts = parts;
     this.path = join(parts.dataDir, REPORT_FILE);
     // If the heap fills up between two checks, Node.js exits at once and only leaves this report.
     Object.assign(process.report, {

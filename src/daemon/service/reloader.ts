@@ -19,13 +19,20 @@ export class Reloader {
   activeConfig: Config | undefined;
   /** The reason why the latest configuration was rejected. Undefined if it is active. */
   refusal: string | undefined;
+  /** Reads the configuration again. The error has one line for each mistake. */
+  private readonly load: () => Promise<Result<Config, readonly string[]>>;
+  private readonly logOf: (config: Config) => Log;
+  private readonly startNode: (config: Config) => Promise<Result<RunningNode>>;
 
   constructor(
-    /** Reads the configuration again. The error has one line for each mistake. */
-    private readonly load: () => Promise<Result<Config, readonly string[]>>,
-    private readonly logOf: (config: Config) => Log,
-    private readonly startNode: (config: Config) => Promise<Result<RunningNode>>,
-  ) {}
+    load: () => Promise<Result<Config, readonly string[]>>,
+    logOf: (config: Config) => Log,
+    startNode: (config: Config) => Promise<Result<RunningNode>>,
+  ) {
+    this.load = load;
+    this.logOf = logOf;
+    this.startNode = startNode;
+  }
 
   async start(config: Config): Promise<Result<RunningNode>> {
     const started = await this.startNode(config);

@@ -16,8 +16,10 @@ const WAITING_READY_MS = 20 * SECOND_MS;
 export class ServiceNotifier {
   private readonly watchdog: Watchdog;
   private cancelWaiting: (() => void) | undefined;
+  private readonly parts: ServiceParts;
 
-  constructor(private readonly parts: ServiceParts) {
+  constructor(parts: ServiceParts) {
+    this.parts = parts;
     this.watchdog = new Watchdog(parts);
     this.watchdog.start();
   }
@@ -85,8 +87,10 @@ export class Watchdog {
   private beatDueMs: Millis = 0;
   private state: "running" | "stopped" = "stopped";
   private problem: string | undefined;
+  private readonly parts: ServiceParts;
 
-  constructor(private readonly parts: ServiceParts) {
+  constructor(parts: ServiceParts) {
+    this.parts = parts;
     this.periodMs =
       (parts.supervisor.watchdogMs ?? Number.POSITIVE_INFINITY) / MESSAGES_PER_TIMEOUT;
     this.beatMs = Math.min(BEAT_MS, this.periodMs / 2);

@@ -53,13 +53,17 @@ export function connectToSystemd(env: Environment, pid: number, log: Log): Super
 class Systemd implements Supervisor {
   private lastSend: Promise<void> = Promise.resolve();
   private queued = 0;
+  private readonly socket: string;
+  readonly watchdogMs: Millis | undefined;
+  private readonly log: Log;
+  private readonly path;
 
-  constructor(
-    private readonly socket: string,
-    readonly watchdogMs: Millis | undefined,
-    private readonly log: Log,
-    private readonly path = "/usr/bin:/bin",
-  ) {}
+  constructor(socket: string, watchdogMs: Millis | undefined, log: Log, path = "/usr/bin:/bin") {
+    this.socket = socket;
+    this.watchdogMs = watchdogMs;
+    this.log = log;
+    this.path = path;
+  }
 
   notify(...assignments: readonly string[]): Promise<void> {
     if (this.queued >= QUEUE_MAX) return this.lastSend;

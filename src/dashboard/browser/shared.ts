@@ -5,8 +5,11 @@ import { useLayoutEffect, useState } from "preact/hooks";
 /** A value that the whole page shares. It lives in memory until the page is reloaded. */
 export class Shared<T> {
   private readonly listeners = new Set<(value: T) => void>();
+  value: T;
 
-  constructor(public value: T) {}
+  constructor(value: T) {
+    this.value = value;
+  }
 
   set(value: T): void {
     this.value = value;

@@ -39,11 +39,13 @@ interface OpenQuestion {
 
 export class Answerer implements Service {
   private readonly openQuestions = new Map<string, OpenQuestion>();
+  private readonly context: IntegrationContext;
+  private readonly answer: (question: string) => Promise<string>;
 
-  constructor(
-    private readonly context: IntegrationContext,
-    private readonly answer: (question: string) => Promise<string>,
-  ) {}
+  constructor(context: IntegrationContext, answer: (question: string) => Promise<string>) {
+    this.context = context;
+    this.answer = answer;
+  }
 
   start(): void {
     const { records } = this.context;

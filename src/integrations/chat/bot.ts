@@ -47,8 +47,11 @@ export abstract class ChatBot implements ChatService {
   private wake: () => void = () => {};
   private lastLogged = "";
   private failures = 0;
+  protected readonly context: IntegrationContext;
 
-  constructor(protected readonly context: IntegrationContext) {}
+  constructor(context: IntegrationContext) {
+    this.context = context;
+  }
 
   abstract id(): string | undefined;
   abstract post(post: Post): Promise<Delivery>;

@@ -14,12 +14,17 @@ const REFERENCES_MAX = 10;
 export class Composer {
   /** The Message-ID of the latest alert in each thread, by the thread's ID. */
   private readonly alerts = new Map<string, string>();
+  private readonly settings: Pick<EmailSettings, "from" | "recipients">;
+  /** Hashes the words into an ID that is the same on all Pis. */
+  private readonly idOf: (...words: readonly string[]) => string;
 
   constructor(
-    private readonly settings: Pick<EmailSettings, "from" | "recipients">,
-    /** Hashes the words into an ID that is the same on all Pis. */
-    private readonly idOf: (...words: readonly string[]) => string,
-  ) {}
+    settings: Pick<EmailSettings, "from" | "recipients">,
+    idOf: (...words: readonly string[]) => string,
+  ) {
+    this.settings = settings;
+    this.idOf = idOf;
+  }
 
   /** Builds the email for a notification. Every attempt to send it gets the same Message-ID. */
   mail(message: Notification): SendMailOptions {

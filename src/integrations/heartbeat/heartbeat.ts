@@ -34,11 +34,12 @@ class Heartbeat implements Integration {
   private readonly systemId: string;
   private readonly attempts: Attempts;
   private nextRequestMs: Millis = -Infinity;
+  private readonly context: HeartbeatContext;
+  private readonly send: typeof request;
 
-  constructor(
-    private readonly context: HeartbeatContext,
-    private readonly send: typeof request,
-  ) {
+  constructor(context: HeartbeatContext, send: typeof request) {
+    this.context = context;
+    this.send = send;
     const { url } = context.config.heartbeat;
     this.host = new URL(url).host;
     this.systemId = context.records.idOf("heartbeat", url);

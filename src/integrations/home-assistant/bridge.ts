@@ -106,12 +106,14 @@ export class Bridge implements Integration {
   private isStopped = false;
   private cancelUpdate: (() => void) | undefined;
   private unsubscribe: (() => void) | undefined;
+  private readonly settings: MqttSettings;
+  private readonly context: IntegrationContext;
+  private readonly open: OpenBroker;
 
-  constructor(
-    private readonly settings: MqttSettings,
-    private readonly context: IntegrationContext,
-    private readonly open: OpenBroker,
-  ) {
+  constructor(settings: MqttSettings, context: IntegrationContext, open: OpenBroker) {
+    this.settings = settings;
+    this.context = context;
+    this.open = open;
     const { records, services } = context;
     const { topic: base, discovery, targets, actuators } = settings;
     this.host = new URL(settings.url).host;

@@ -44,8 +44,11 @@ interface Command {
 
 export class Commands {
   private readonly waiting = new Map<string, Command>();
+  private readonly parts: CommandParts;
 
-  constructor(private readonly parts: CommandParts) {}
+  constructor(parts: CommandParts) {
+    this.parts = parts;
+  }
 
   /** The topic filters to subscribe to, for all commands that the settings allow. */
   get filters(): readonly string[] {

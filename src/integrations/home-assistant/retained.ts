@@ -61,8 +61,11 @@ export class Retained {
   private throttledUntilMs: Millis = 0;
   /** Whether the last update has left such a state unpublished. */
   private isHoldingBack = false;
+  private readonly topics: Topics;
 
-  constructor(private readonly topics: Topics) {}
+  constructor(topics: Topics) {
+    this.topics = topics;
+  }
 
   /**
    * Makes the next update publish everything. Use it after reconnecting, or when Home Assistant has

@@ -24,7 +24,11 @@ const NOT_ALLOWED =
   'it, set mqtt.targets to "write".';
 
 export class MqttVisitor {
-  constructor(private readonly context: FeatureContext) {}
+  private readonly context: FeatureContext;
+
+  constructor(context: FeatureContext) {
+    this.context = context;
+  }
 
   /** Whether visitors may change anything, so that Home Assistant should offer its controls. */
   mayChange(): boolean {

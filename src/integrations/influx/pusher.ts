@@ -69,11 +69,12 @@ export class Pusher implements Integration {
   private nextRequestMs: Millis = 0;
   private isSending = false;
   private isStopped = false;
+  private readonly settings: InfluxSettings;
+  private readonly context: IntegrationContext;
 
-  constructor(
-    private readonly settings: InfluxSettings,
-    private readonly context: IntegrationContext,
-  ) {
+  constructor(settings: InfluxSettings, context: IntegrationContext) {
+    this.settings = settings;
+    this.context = context;
     this.host = new URL(settings.url).host;
     this.roomLines = new RoomLines(context.clock);
     this.attempts = new Attempts(context.clock);

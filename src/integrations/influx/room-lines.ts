@@ -15,8 +15,11 @@ const REPEAT_MS = MINUTE_MS;
 export class RoomLines {
   /** The last line of each room without its time, and when it was written. */
   private last = new Map<string, { readonly line: string; readonly atMs: Millis }>();
+  private readonly clock: Pick<Clock, "monotonicMs">;
 
-  constructor(private readonly clock: Pick<Clock, "monotonicMs">) {}
+  constructor(clock: Pick<Clock, "monotonicMs">) {
+    this.clock = clock;
+  }
 
   /**
    * Returns a line for each room that has changed or is due again, with the timestamp `wallMs`. The

@@ -81,8 +81,11 @@ export function create(
 export class BrokerConnection {
   private current: { readonly key: string; readonly ready: Promise<MqttClient> } | undefined;
   private readonly handles = new Set<Handle>();
+  private readonly account: () => Account;
 
-  constructor(private readonly account: () => Account) {}
+  constructor(account: () => Account) {
+    this.account = account;
+  }
 
   readonly open: OpenDeviceBroker = (subscription) => {
     const handle: Handle = { subscription, topics: new Set() };

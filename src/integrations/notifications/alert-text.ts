@@ -67,8 +67,10 @@ export class AlertText {
   private readonly language: LanguageCode;
   private readonly formats: Formats;
   private readonly t: TFunction<"alert-messages">;
+  private readonly context: Pick<IntegrationContext, "config" | "services">;
 
-  constructor(private readonly context: Pick<IntegrationContext, "config" | "services">) {
+  constructor(context: Pick<IntegrationContext, "config" | "services">) {
+    this.context = context;
     this.language = context.config.office.language ?? "en";
     this.formats = new Formats(this.language, context.config.office.locale);
     this.t = textsIn(this.language, "alert-messages");

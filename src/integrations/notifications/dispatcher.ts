@@ -131,11 +131,12 @@ export class Dispatcher implements Service {
   private readonly startedMs: Millis;
   /** Caches the list of problems, so that all jobs in one update share it. */
   private problems: readonly AlertDocument[] | undefined;
+  private readonly context: IntegrationContext;
+  private readonly notifiers: readonly Notifier[];
 
-  constructor(
-    private readonly context: IntegrationContext,
-    private readonly notifiers: readonly Notifier[],
-  ) {
+  constructor(context: IntegrationContext, notifiers: readonly Notifier[]) {
+    this.context = context;
+    this.notifiers = notifiers;
     const { clock, records } = context;
     this.startedMs = clock.monotonicMs();
     this.destinations = notifiers

@@ -40,11 +40,13 @@ export class ConnectionTable {
   private readonly handshakes = new Set<PeerConnection>();
   private listener: (event: ConnectionEvent) => void = () => {};
   private stopped = false;
+  private readonly identity: ConnectionIdentity;
+  private readonly monotonicMs: () => Millis;
 
-  constructor(
-    private readonly identity: ConnectionIdentity,
-    private readonly monotonicMs: () => Millis,
-  ) {}
+  constructor(identity: ConnectionIdentity, monotonicMs: () => Millis) {
+    this.identity = identity;
+    this.monotonicMs = monotonicMs;
+  }
 
   start(listener: (event: ConnectionEvent) => void): void {
     this.listener = listener;

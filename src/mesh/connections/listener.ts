@@ -43,8 +43,10 @@ export class MeshListener {
   /** Limits the number and the duration of the connections that are still in their handshake. */
   private readonly pending: PendingConnections;
   private readonly webSockets = new WebSocketServer({ noServer: true, ...RECEIVER_LIMITS });
+  private readonly options: MeshListenerOptions;
 
-  constructor(private readonly options: MeshListenerOptions) {
+  constructor(options: MeshListenerOptions) {
+    this.options = options;
     this.pending = new PendingConnections(options.onRefused);
     this.webSockets.on("wsClientError", (_, stream) => this.refuse(stream));
   }

@@ -68,13 +68,22 @@ export class PeerConnection {
   private peerHello: PeerHello | undefined;
   private isReady = false;
   private isClosed = false;
+  private readonly pipe: Pipe;
+  readonly info: ConnectionInfo;
+  private readonly identity: ConnectionIdentity;
+  private readonly events: PeerConnectionEvents;
 
   constructor(
-    private readonly pipe: Pipe,
-    readonly info: ConnectionInfo,
-    private readonly identity: ConnectionIdentity,
-    private readonly events: PeerConnectionEvents,
-  ) {}
+    pipe: Pipe,
+    info: ConnectionInfo,
+    identity: ConnectionIdentity,
+    events: PeerConnectionEvents,
+  ) {
+    this.pipe = pipe;
+    this.info = info;
+    this.identity = identity;
+    this.events = events;
+  }
 
   get bufferedBytes(): number {
     return this.pipe.bufferedBytes;

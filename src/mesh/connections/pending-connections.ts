@@ -52,8 +52,11 @@ export class PendingConnections {
   /** The remote host of each connection that is in its handshake. */
   private readonly handshakes = new Map<Socket, string>();
   private readonly connections = new Map<string, TrackedConnection>();
+  private readonly onRefused: (remote: string, reason: ConnectionFailure) => void;
 
-  constructor(private readonly onRefused: (remote: string, reason: ConnectionFailure) => void) {}
+  constructor(onRefused: (remote: string, reason: ConnectionFailure) => void) {
+    this.onRefused = onRefused;
+  }
 
   /** Tracks a new TCP connection, or closes it if there are too many. */
   admit(socket: Socket): void {

@@ -127,10 +127,12 @@ const OVERSIZE_ERRORS: readonly string[] = [
 
 /** Adapts a WebSocket to the `Pipe` interface. The byte counts come from the TLS stream. */
 export class WebSocketPipe implements Pipe {
-  constructor(
-    private readonly socket: WebSocket,
-    private readonly stream: TLSSocket,
-  ) {
+  private readonly socket: WebSocket;
+  private readonly stream: TLSSocket;
+
+  constructor(socket: WebSocket, stream: TLSSocket) {
+    this.socket = socket;
+    this.stream = stream;
     stream.setNoDelay(true);
     stream.setKeepAlive(true, TCP_KEEP_ALIVE_MS);
   }

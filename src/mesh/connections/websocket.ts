@@ -50,8 +50,10 @@ export class WebSocketTransport implements ConnectionTransport {
   private readonly context: SecureContext;
   private addresses: Address[] = [];
   private stopped = false;
+  private readonly options: WebSocketOptions;
 
-  constructor(private readonly options: WebSocketOptions) {
+  constructor(options: WebSocketOptions) {
+    this.options = options;
     const { identity, joinResponder } = options;
     this.context = dialContext(options);
     this.table = new ConnectionTable(identity, () => performance.now());

@@ -37,8 +37,10 @@ export class ConfiguredPeers implements Discovery {
   private cancel: () => void = () => {};
   private stopped = false;
   private readonly addresses: readonly Address[];
+  private readonly options: ConfiguredPeersOptions;
 
-  constructor(private readonly options: ConfiguredPeersOptions) {
+  constructor(options: ConfiguredPeersOptions) {
+    this.options = options;
     this.addresses = options.peers.flatMap((text) => {
       const address = parseAddress(text);
       if (address !== undefined) return [address];

@@ -115,8 +115,10 @@ export class DnsSd implements Discovery {
   private createMdns: CreateMdns | undefined;
   /** The office's shared host name. If this isn't set, the node only answers for itself. */
   office: OfficeHost | undefined;
+  private readonly options: DnsSdOptions;
 
-  constructor(private readonly options: DnsSdOptions) {
+  constructor(options: DnsSdOptions) {
+    this.options = options;
     this.counters = new Counters(options.log, options.clock);
   }
 

@@ -107,12 +107,16 @@ export class NetworkWatch {
   private addresses: string;
   /** When the addresses last changed, or -Infinity if the network is "old" (see `state`). */
   private changedMs: Millis;
+  private readonly clock: Clock;
+  private readonly read: () => string;
 
   constructor(
-    private readonly clock: Clock,
-    private readonly read: () => string = usableAddresses,
+    clock: Clock,
+    read: () => string = usableAddresses,
     uptimeMs: Millis = uptime() * SECOND_MS,
   ) {
+    this.clock = clock;
+    this.read = read;
     this.addresses = read();
     const isOld = this.addresses !== "" && uptimeMs > MACHINE_STARTED_MS;
     this.changedMs = isOld ? Number.NEGATIVE_INFINITY : clock.monotonicMs();

@@ -68,8 +68,10 @@ export class Libp2pMdns implements Discovery {
   private nextAnswer: readonly string[] = [];
   private service: RunnableService | undefined;
   private stopped = false;
+  private readonly options: DnsSdOptions;
 
-  constructor(private readonly options: DnsSdOptions) {
+  constructor(options: DnsSdOptions) {
+    this.options = options;
     this.serviceTag = `_watercooler-${options.announcement.meshTag}._udp.local`;
   }
 

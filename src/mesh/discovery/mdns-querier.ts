@@ -82,13 +82,16 @@ export class Querier {
    */
   private suppression: { readonly sinceMs: Millis; readonly limitMs: Millis } | undefined;
   private queriedMs: Millis = Number.NEGATIVE_INFINITY;
+  private readonly parts: SegmentParts;
+  private readonly ownInstance: string;
+  private readonly known: () => readonly CachedInstance[];
 
   /** `ownInstance` is this node's instance name, which is always treated as known. */
-  constructor(
-    private readonly parts: SegmentParts,
-    private readonly ownInstance: string,
-    private readonly known: () => readonly CachedInstance[],
-  ) {}
+  constructor(parts: SegmentParts, ownInstance: string, known: () => readonly CachedInstance[]) {
+    this.parts = parts;
+    this.ownInstance = ownInstance;
+    this.known = known;
+  }
 
   /** Schedules a query soon, and resets the backoff. */
   start(): void {

@@ -48,11 +48,13 @@ export class Responder {
   private announceMs: Millis = ANNOUNCE_MS;
   private announcementsLeft = ANNOUNCEMENTS;
   private sentMs: Millis = Number.NEGATIVE_INFINITY;
+  private readonly records: readonly Answer[];
+  private readonly parts: SegmentParts;
 
-  constructor(
-    private readonly records: readonly Answer[],
-    private readonly parts: SegmentParts,
-  ) {}
+  constructor(records: readonly Answer[], parts: SegmentParts) {
+    this.records = records;
+    this.parts = parts;
+  }
 
   /** Announces the records, and repeats this until they have been sent twice without an error. */
   announce(): void {

@@ -54,13 +54,13 @@ export type CreateMdns = (options: Options) => MulticastDNS;
 export class MdnsSocket {
   private readonly mdns: MulticastDNS;
   private closed = false;
+  private readonly segment: InterfaceAddress;
+  private readonly listener: SocketListener;
 
   /** Throws if no socket can be opened. */
-  constructor(
-    createMdns: CreateMdns,
-    private readonly segment: InterfaceAddress,
-    private readonly listener: SocketListener,
-  ) {
+  constructor(createMdns: CreateMdns, segment: InterfaceAddress, listener: SocketListener) {
+    this.segment = segment;
+    this.listener = listener;
     const { family, name, address } = segment;
     const socket = openSocket(family === "IPv4" ? "udp4" : "udp6");
     // Validate each packet before the library decodes it, because forged lengths could block it.

@@ -97,8 +97,11 @@ export class SharedHost {
   private suspectedConflicts: (NameConflict & { readonly firstMs: Millis; lastMs: Millis })[] = [];
   /** The time of the last unanswered query for each name. */
   private readonly askedMs = new Map<string, Millis>();
+  private readonly parts: SharedHostParts;
 
-  constructor(private readonly parts: SharedHostParts) {}
+  constructor(parts: SharedHostParts) {
+    this.parts = parts;
+  }
 
   /** The names that another machine currently owns. */
   get taken(): readonly string[] {

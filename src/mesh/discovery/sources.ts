@@ -27,8 +27,10 @@ export class DiscoverySources implements Discovery {
   private readonly dnsSd: DnsSd | undefined;
   private readonly sources: Discovery[];
   private stopped = false;
+  private readonly options: DiscoveryOptions;
 
-  constructor(private readonly options: DiscoveryOptions) {
+  constructor(options: DiscoveryOptions) {
+    this.options = options;
     this.sources = [new ConfiguredPeers(options)];
     if (options.mdns === "off") return;
 

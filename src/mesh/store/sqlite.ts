@@ -60,11 +60,12 @@ export class SqliteStore implements Store, Copyable {
   private hasUnsynced = true;
   /** Whether the WAL may contain deleted data. This also starts as true. */
   private hasDeletedDataInLog = true;
+  private connection: StoreConnection;
+  private readonly parts: SqliteParts;
 
-  constructor(
-    private connection: StoreConnection,
-    private readonly parts: SqliteParts,
-  ) {
+  constructor(connection: StoreConnection, parts: SqliteParts) {
+    this.connection = connection;
+    this.parts = parts;
     this.lock = parts.lock;
     this.fileId = fileIdOf(parts.path);
   }

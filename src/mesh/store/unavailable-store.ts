@@ -97,13 +97,17 @@ export function readFromCopy(path: string): Result<Snapshot> {
 export class UnavailableStore implements Store, Copyable {
   private store: SqliteStore | undefined;
   private status: "open" | "closed" = "open";
+  private readonly path: string;
+  private readonly log: Log;
+  private readonly snapshot: Snapshot;
+  private failure: StoreFailure;
 
-  constructor(
-    private readonly path: string,
-    private readonly log: Log,
-    private readonly snapshot: Snapshot,
-    private failure: StoreFailure,
-  ) {}
+  constructor(path: string, log: Log, snapshot: Snapshot, failure: StoreFailure) {
+    this.path = path;
+    this.log = log;
+    this.snapshot = snapshot;
+    this.failure = failure;
+  }
 
   load(): Snapshot {
     return this.store?.load() ?? this.snapshot;

@@ -232,10 +232,13 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
   readonly log: LwwMapDeclaration<K, V>["log"];
   readonly logCategory: LwwMapDeclaration<K, V>["logCategory"];
   readonly isAnonymous: LwwMapDeclaration<K, V>["isAnonymous"];
+  private readonly declaration: LwwMapDeclaration<K, V>;
+
   privateKeys?(key: K): boolean;
 
-  constructor(private readonly declaration: LwwMapDeclaration<K, V>) {
+  constructor(declaration: LwwMapDeclaration<K, V>) {
     super(declaration);
+    this.declaration = declaration;
     this.usesReserve = declaration.usesReserve;
     this.example = declaration.example;
     this.log = declaration.log;

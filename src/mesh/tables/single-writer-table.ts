@@ -111,9 +111,11 @@ export class SingleWriterTable<K, V> extends KeyedTable<K> implements Table {
   readonly growsWhenFull: Table["growsWhenFull"];
   readonly kept: Table["kept"];
   private readonly decodeOnce: (entry: EncodedRow) => OwnRow<K, V> | undefined;
+  private readonly declaration: SingleWriterTableDeclaration<K, V>;
 
-  constructor(private readonly declaration: SingleWriterTableDeclaration<K, V>) {
+  constructor(declaration: SingleWriterTableDeclaration<K, V>) {
     super(declaration);
+    this.declaration = declaration;
     this.usesReserve = declaration.usesReserve;
     this.growsWhenFull = declaration.growsWhenFull;
     this.kept = declaration.kept;

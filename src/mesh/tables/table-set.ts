@@ -25,9 +25,11 @@ export class TableSet {
   /** The LWW maps in which some keys hold a person's name or a secret. */
   readonly privateLwwMaps: readonly AnyLwwMap[];
   private readonly byName = new Map<string, Table>();
+  readonly all: readonly Table[];
 
   /** Throws if two tables have the same name. */
-  constructor(readonly all: readonly Table[]) {
+  constructor(all: readonly Table[]) {
+    this.all = all;
     for (const table of all) {
       if (this.byName.has(table.name)) throw new Error(`two tables are called ${table.name}`);
       this.byName.set(table.name, table);

@@ -15,11 +15,16 @@ export class Wiper implements Service {
   private isDue = false;
   private isPausing = false;
   private cancelLostValuesTimer: (() => void) | undefined;
+  private readonly context: NodeContext;
+  private readonly table: Pick<AnyLwwMap, "privateWrites" | "eraseLostValues" | "isChangedBy">;
 
   constructor(
-    private readonly context: NodeContext,
-    private readonly table: Pick<AnyLwwMap, "privateWrites" | "eraseLostValues" | "isChangedBy">,
-  ) {}
+    context: NodeContext,
+    table: Pick<AnyLwwMap, "privateWrites" | "eraseLostValues" | "isChangedBy">,
+  ) {
+    this.context = context;
+    this.table = table;
+  }
 
   start(): void {
     const { mesh, replica } = this.context;

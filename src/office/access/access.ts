@@ -26,8 +26,10 @@ export class Access {
   readonly failedSignIns: FailedSignIns;
   readonly setup: FirstSetup;
   private readonly limits = new VisitorLimits();
+  readonly context: FeatureContext;
 
-  constructor(readonly context: FeatureContext) {
+  constructor(context: FeatureContext) {
+    this.context = context;
     this.passwords = new PasswordChecks(context);
     this.setup = context.run(new FirstSetup(context, this.passwords));
     this.failedSignIns = context.run(new FailedSignIns(context));

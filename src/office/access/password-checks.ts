@@ -77,8 +77,11 @@ export class PasswordChecks {
   private readonly accounts = new Map<string, TokenBucket>();
   private readonly hashing = new AttemptQueue();
   private readonly slowLane = new AttemptQueue();
+  private readonly context: FeatureContext;
 
-  constructor(private readonly context: FeatureContext) {}
+  constructor(context: FeatureContext) {
+    this.context = context;
+  }
 
   /**
    * Hashes the new password of the account `name`. Only call this for a caller who is allowed to

@@ -19,9 +19,12 @@ export class Causes {
   /** When each problem was first and last found, on the monotonic clock. */
   private readonly sightings = new Map<string, { firstMs: Millis; lastMs: Millis }>();
   private effects: readonly Problem[] = [];
+  private readonly isRecorded: (id: string) => boolean;
 
   /** `isRecorded` says whether the problem with an ID already is an alert of its own. */
-  constructor(private readonly isRecorded: (id: string) => boolean) {}
+  constructor(isRecorded: (id: string) => boolean) {
+    this.isRecorded = isRecorded;
+  }
 
   /** Returns an alert for each problem that no other problem explains, most severe first. */
   fold(found: readonly Problem[], nowMs: Millis): readonly Problem[] {

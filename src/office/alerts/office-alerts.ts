@@ -49,8 +49,10 @@ export class Alerts implements Service {
   private readonly rules: RuleWatch;
   private readonly leaks: LeakPeriods;
   private readonly recorder: AlertRecorder;
+  private readonly context: FeatureContext;
 
-  constructor(private readonly context: FeatureContext) {
+  constructor(context: FeatureContext) {
+    this.context = context;
     this.rules = new RuleWatch(context, () => this.recordRules());
     this.leaks = new LeakPeriods(context, (dry, period) => {
       const alerts = this.rules.listEndedBy(dry, period.endMs - period.startMs);

@@ -21,10 +21,13 @@ const REPEAT_MS = 5 * MINUTE_MS;
 const PREFIX = "@";
 
 export class BookedRecorder implements Service {
-  constructor(
-    private readonly context: FeatureContext,
-    private readonly calendars: Calendars,
-  ) {}
+  private readonly context: FeatureContext;
+  private readonly calendars: Calendars;
+
+  constructor(context: FeatureContext, calendars: Calendars) {
+    this.context = context;
+    this.calendars = calendars;
+  }
 
   start(): void {
     this.context.mesh.every(CHECK_MS, () => this.check());

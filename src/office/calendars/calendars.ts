@@ -30,8 +30,10 @@ const WARMED_START_MS = 2 * HOUR_MS;
 
 export class Calendars {
   readonly fetcher: FeedFetcher;
+  private readonly context: FeatureContext;
 
-  constructor(private readonly context: FeatureContext) {
+  constructor(context: FeatureContext) {
+    this.context = context;
     this.fetcher = context.run(new FeedFetcher(context));
   }
 

@@ -96,8 +96,11 @@ export class FeedFetcher implements Service {
   private isReading = false;
   /** The Pis that were working at the last check. */
   private pis: ReadonlySet<NodeId> = new Set();
+  private readonly context: FeatureContext;
 
-  constructor(private readonly context: FeatureContext) {}
+  constructor(context: FeatureContext) {
+    this.context = context;
+  }
 
   start(): void {
     const { mesh, timers } = this.context;

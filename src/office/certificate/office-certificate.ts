@@ -22,8 +22,11 @@ export interface UsableCertificate extends TlsCredentials {
 export class OfficeCertificate implements Service {
   /** A certificate is "overdue" if it was already missing at the previous check. */
   private state: "present" | "overdue" | "minting" = "overdue";
+  private readonly context: FeatureContext;
 
-  constructor(private readonly context: FeatureContext) {}
+  constructor(context: FeatureContext) {
+    this.context = context;
+  }
 
   async start(): Promise<void> {
     const { mesh, joinedAs, self, certificates } = this.context;

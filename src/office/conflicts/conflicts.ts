@@ -65,7 +65,11 @@ const openConflicts = ofTables(SOURCES, (replica): readonly OpenConflict[] => {
 
 /** The running feature `conflicts`. */
 export class Conflicts {
-  constructor(private readonly context: FeatureContext) {}
+  private readonly context: FeatureContext;
+
+  constructor(context: FeatureContext) {
+    this.context = context;
+  }
 
   /** Returns the conflicts that no one has settled yet, with the newest lost change first. */
   list(): readonly OpenConflict[] {

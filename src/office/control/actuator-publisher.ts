@@ -131,6 +131,9 @@ export class ActuatorPublisher {
   /** The fingerprint of the last row that was written, and the time of that write. */
   private written = { fingerprint: "", atMs: 0 };
   private readonly samples: ActuatorSamples;
+  private readonly context: FeatureContext;
+  private readonly device: ActuatorDevice;
+  private readonly switchEventsMax: () => number;
 
   /**
    * @param switchEventsMax - Returns how many switch events to keep for this actuator.
@@ -138,11 +141,14 @@ export class ActuatorPublisher {
    *   copied, so that the list of changes survives a failover.
    */
   constructor(
-    private readonly context: FeatureContext,
-    private readonly device: ActuatorDevice,
-    private readonly switchEventsMax: () => number,
+    context: FeatureContext,
+    device: ActuatorDevice,
+    switchEventsMax: () => number,
     former: ActuatorRow | undefined,
   ) {
+    this.context = context;
+    this.device = device;
+    this.switchEventsMax = switchEventsMax;
     this.samples = new ActuatorSamples(context, device, REFRESH_MS);
     if (former === undefined) return;
 

@@ -34,16 +34,19 @@ export class ActuatorSamples {
     powerW: 0,
     atMs: 0,
   };
+  private readonly context: FeatureContext;
+  private readonly opened: ActuatorDevice;
+  private readonly everyMs: Millis;
 
   /**
    * @param opened - The device as it was when its driver was opened.
    * @param everyMs - How often unchanged readings are written again.
    */
-  constructor(
-    private readonly context: FeatureContext,
-    private readonly opened: ActuatorDevice,
-    private readonly everyMs: Millis,
-  ) {}
+  constructor(context: FeatureContext, opened: ActuatorDevice, everyMs: Millis) {
+    this.context = context;
+    this.opened = opened;
+    this.everyMs = everyMs;
+  }
 
   /** Writes the samples if they have changed, or are due for a refresh. */
   write(control: ActuatorControl, { reason }: Verdict["decision"]): void {

@@ -43,8 +43,11 @@ export class Actuators {
   private readonly checkOnce = oncePer((switchEvent: SwitchEventRecord) =>
     checkSwitchEvent(switchEvent, this.context.hash),
   );
+  readonly context: FeatureContext;
 
-  constructor(readonly context: FeatureContext) {}
+  constructor(context: FeatureContext) {
+    this.context = context;
+  }
 
   all(): readonly ActuatorView[] {
     return actuatorViews(this.context.use(devicesFeature), this.checkOnce);

@@ -57,18 +57,26 @@ export class LastRequest {
    * is noticed after that read is newer than the choice.
    */
   private modeId: string | undefined;
+  private readonly context: FeatureContext;
+  private readonly requests: NewRequests;
+  private readonly control: ActuatorControl;
+  /**
+   * Called when a person chooses "on" or "auto", which confirms that the device is safe to use.
+   */
+  private readonly onConfirmed: () => void;
 
   constructor(
-    private readonly context: FeatureContext,
-    private readonly requests: NewRequests,
-    private readonly control: ActuatorControl,
+    context: FeatureContext,
+    requests: NewRequests,
+    control: ActuatorControl,
     { id, config }: ActuatorDevice,
     heard: ActuatorRecord["heard"],
-    /**
-     * Called when a person chooses "on" or "auto", which confirms that the device is safe to use.
-     */
-    private readonly onConfirmed: () => void,
+    onConfirmed: () => void,
   ) {
+    this.context = context;
+    this.requests = requests;
+    this.control = control;
+    this.onConfirmed = onConfirmed;
     const nowMs = context.clock.monotonicMs();
     const request = heard && findRequest(context.replica, { room: heard.room, actuator: id });
     this.request = request?.wallMs === heard?.wallMs ? request : undefined;
@@ -282,12 +290,12 @@ function timeOfTicket(ticket: string): Millis | undefined {
 export class NewRequests {
   /** This node's newest entry at each poll during the last `AGE_MS_MAX`. */
   private writes: { readonly dot: Dot; readonly atMs: Millis }[];
+  private readonly replica: Replica;
+  private readonly self: NodeId;
 
-  constructor(
-    private readonly replica: Replica,
-    private readonly self: NodeId,
-    nowMs: Millis,
-  ) {
+  constructor(replica: Replica, self: NodeId, nowMs: Millis) {
+    this.replica = replica;
+    this.self = self;
     this.writes = [{ dot: { ...newestOf(replica, self), seq: 0 }, atMs: nowMs }];
   }
 

@@ -26,12 +26,19 @@ type Transition<Machine, Event, Effect> = (
 export abstract class MachineShell<Machine extends ControlCore, Event, Effect> {
   /** Subclasses store their last call to the device here, so that `close` can wait for it. */
   protected call: Promise<void> | undefined;
+  protected machine: Machine;
+  private readonly transition: Transition<Machine, Event | CommonEvent, Effect>;
+  protected readonly ports: ControlPorts;
 
   constructor(
-    protected machine: Machine,
-    private readonly transition: Transition<Machine, Event | CommonEvent, Effect>,
-    protected readonly ports: ControlPorts,
-  ) {}
+    machine: Machine,
+    transition: Transition<Machine, Event | CommonEvent, Effect>,
+    ports: ControlPorts,
+  ) {
+    this.machine = machine;
+    this.transition = transition;
+    this.ports = ports;
+  }
 
   get state(): Switched {
     return this.machine.state;

@@ -39,13 +39,14 @@ export class OwnValve
   implements ActuatorControl
 {
   readonly hasTimer = false;
+  private readonly driver: ValveDriver;
 
   /**
    * `former` is the remembered state and `row` the last published status. Both were left by an
    * earlier process, or by the device's previous Pi.
    */
   constructor(
-    private readonly driver: ValveDriver,
+    driver: ValveDriver,
     ports: ControlPorts,
     former?: ActuatorMemory,
     row?: ActuatorRecord,
@@ -53,6 +54,7 @@ export class OwnValve
     // Only the drivers of air conditioners have `turnOff`.
     const type = driver.turnOff === undefined ? "valve" : "unit";
     super(initialMachine(type, ports.clock.monotonicMs(), former, row), transition, ports);
+    this.driver = driver;
   }
 
   get sent(): Switched | undefined {

@@ -39,11 +39,12 @@ export class HeardPublisher implements Service {
   /** The smoothed signal strengths of the served devices that don't use Bluetooth. */
   private readonly signals = new Map<string, SteadySignal>();
   private readonly startedMs: Millis;
+  private readonly devices: Devices;
+  private readonly drivers: Drivers;
 
-  constructor(
-    private readonly devices: Devices,
-    private readonly drivers: Drivers,
-  ) {
+  constructor(devices: Devices, drivers: Drivers) {
+    this.devices = devices;
+    this.drivers = drivers;
     this.startedMs = devices.context.clock.monotonicMs();
   }
 

@@ -25,8 +25,11 @@ export class OpenDevices<C extends { readonly name: string }, T> {
   /** The settings with which each device was opened, as JSON. */
   private readonly settings = new Map<string, string>();
   private wanted: readonly C[] = [];
+  private readonly opener: Opener<C, T>;
 
-  constructor(private readonly opener: Opener<C, T>) {}
+  constructor(opener: Opener<C, T>) {
+    this.opener = opener;
+  }
 
   /** Opens and closes drivers to match `configs`. An empty list closes all. Never rejects. */
   follow(configs: readonly C[]): Promise<void> {

@@ -63,8 +63,11 @@ const SAME_TIME_MS = SECOND_MS;
 export class SampleIndex {
   private readonly nodes = new Map<OriginState, IndexedNode>();
   private cached: SampleLayout | undefined;
+  private readonly replica: Replica;
 
-  constructor(private readonly replica: Replica) {}
+  constructor(replica: Replica) {
+    this.replica = replica;
+  }
 
   /** Brings the index up to date, and returns the current samples. */
   layout(): SampleLayout {

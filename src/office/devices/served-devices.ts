@@ -70,8 +70,11 @@ export class Devices implements Service {
   private known: ReadonlyMap<string, Device> = new Map();
   private working: ReadonlySet<NodeId> = new Set();
   private cancelPoll: (() => void) | undefined;
+  readonly context: FeatureContext;
 
-  constructor(readonly context: FeatureContext) {}
+  constructor(context: FeatureContext) {
+    this.context = context;
+  }
 
   start(): void {
     const { mesh } = this.context;

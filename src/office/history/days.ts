@@ -27,13 +27,25 @@ const QUALITIES: readonly Tier[] = ["hour", "raw", "minute"];
 export const ONLY_HOURS = QUALITIES.indexOf("hour") + 1;
 
 export class HistoryDays {
+  private readonly context: FeatureContext;
+  private readonly file: HistoryFile;
+  private readonly recorder: Recorder;
+  private readonly catchUp: CatchUp;
+  readonly charts: Charts;
+
   constructor(
-    private readonly context: FeatureContext,
-    private readonly file: HistoryFile,
-    private readonly recorder: Recorder,
-    private readonly catchUp: CatchUp,
-    readonly charts: Charts,
-  ) {}
+    context: FeatureContext,
+    file: HistoryFile,
+    recorder: Recorder,
+    catchUp: CatchUp,
+    charts: Charts,
+  ) {
+    this.context = context;
+    this.file = file;
+    this.recorder = recorder;
+    this.catchUp = catchUp;
+    this.charts = charts;
+  }
 
   /** Returns the names of all stored series that belong to a room. */
   series(): readonly SeriesName[] {

@@ -104,8 +104,10 @@ export class Recorder {
   private isWorking = false;
   /** Where the last damaged file was moved. A new path reveals that the file was replaced. */
   private movedAside: string | undefined;
+  private readonly parts: RecorderParts;
 
-  constructor(private readonly parts: RecorderParts) {
+  constructor(parts: RecorderParts) {
+    this.parts = parts;
     this.space = new Space({ ...parts, index: this.index, clocks: this.clocks });
   }
 

@@ -64,12 +64,11 @@ export class SensorSteps {
   // Axes are objects of many shapes, whose fields are slow to read, so their ends are copied here.
   private readonly fromMs: Millis;
   private readonly toMs: Millis;
+  private readonly axis: Axis;
 
   /** The runs must be in the order of `sortRuns`. */
-  constructor(
-    private readonly axis: Axis,
-    runs: readonly SensorRun[],
-  ) {
+  constructor(axis: Axis, runs: readonly SensorRun[]) {
+    this.axis = axis;
     this.cursor = new StepCursor(axis);
     this.fromMs = axis.fromMs;
     this.toMs = axis.toMs;

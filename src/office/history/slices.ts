@@ -17,11 +17,13 @@ export class Slices {
   private readonly jobs: Steps[] = [];
   private cancel: (() => void) | undefined;
   private isStopped = false;
+  private readonly clock: Clock;
+  private readonly timers: Timers;
 
-  constructor(
-    private readonly clock: Clock,
-    private readonly timers: Timers,
-  ) {}
+  constructor(clock: Clock, timers: Timers) {
+    this.clock = clock;
+    this.timers = timers;
+  }
 
   run(job: Steps): void {
     this.jobs.push(job);

@@ -49,12 +49,14 @@ class StepSummary {
   private readonly examined: Summary[] = [];
   private readonly firstStep: number;
   private readonly lastStep: number;
+  private readonly steps: ChartSteps;
+  private readonly span: Span;
+  private readonly details: Details;
 
-  constructor(
-    private readonly steps: ChartSteps,
-    private readonly span: Span,
-    private readonly details: Details,
-  ) {
+  constructor(steps: ChartSteps, span: Span, details: Details) {
+    this.steps = steps;
+    this.span = span;
+    this.details = details;
     this.firstStep = findStep(steps.axis, span[0]);
     this.lastStep = findStep(steps.axis, Math.ceil(span[1]) - 1);
     this.rest = steps.columns(span[0]);

@@ -55,8 +55,10 @@ export class StepCursor {
   toMs: Millis = -Infinity;
   /** The length of every step, or 0 if their lengths can differ. */
   private readonly evenMs: Millis;
+  private readonly axis: TimeAxis;
 
-  constructor(private readonly axis: TimeAxis) {
+  constructor(axis: TimeAxis) {
+    this.axis = axis;
     this.evenMs = axis.zone === undefined ? axis.stepMs : 0;
   }
 

@@ -22,11 +22,13 @@ type Range = Pick<Figures, "min" | "mean" | "max">;
 /** Sensors that have valid readings at the same time. */
 class Company<T extends Line> {
   private groups: readonly (readonly T[])[] | undefined;
+  readonly lines: readonly T[];
+  private readonly group: Grouping<T>;
 
-  constructor(
-    readonly lines: readonly T[],
-    private readonly group: Grouping<T>,
-  ) {}
+  constructor(lines: readonly T[], group: Grouping<T>) {
+    this.lines = lines;
+    this.group = group;
+  }
 
   combine({ kind }: Axis, step: number): Range {
     this.groups ??= this.group(this.lines);

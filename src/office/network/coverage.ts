@@ -68,8 +68,10 @@ export class Coverage {
   private readonly members: ReturnType<typeof membersBySubnet>;
   private readonly nowMs: Millis;
   private readonly workingMembers = new Map<string, readonly SubnetMember[]>();
+  private readonly context: Pick<NodeContext, "replica" | "self" | "clock">;
 
-  constructor(private readonly context: Pick<NodeContext, "replica" | "self" | "clock">) {
+  constructor(context: Pick<NodeContext, "replica" | "self" | "clock">) {
+    this.context = context;
     this.members = membersBySubnet(context.replica);
     this.nowMs = context.clock.monotonicMs();
   }

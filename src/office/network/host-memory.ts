@@ -40,11 +40,13 @@ const VISIT_DAYS = 2;
 /** Writes this Pi's rows of `firstSeenTable`, while it is a keeper. */
 export class HostMemory implements Service {
   private updateCount = 0;
+  private readonly context: FeatureContext;
+  private readonly network: Network;
 
-  constructor(
-    private readonly context: FeatureContext,
-    private readonly network: Network,
-  ) {}
+  constructor(context: FeatureContext, network: Network) {
+    this.context = context;
+    this.network = network;
+  }
 
   start(): void {
     this.context.mesh.every(MINUTE_MS, () => this.update());

@@ -23,15 +23,27 @@ import type { Sightings } from "./sightings/sightings.ts";
 import { labelTable } from "./tables.ts";
 
 export class Network {
+  private readonly context: NodeContext;
+  readonly office: OfficeNetworks;
+  readonly scan: HostScan;
+  /** Returns the timeouts after which a silent host counts as gone, and is forgotten. */
+  readonly spans: () => PresenceSpans;
+  /** The hosts that routers and access points ("reporters") have reported. */
+  readonly sightings: Sightings;
+
   constructor(
-    private readonly context: NodeContext,
-    readonly office: OfficeNetworks,
-    readonly scan: HostScan,
-    /** Returns the timeouts after which a silent host counts as gone, and is forgotten. */
-    readonly spans: () => PresenceSpans,
-    /** The hosts that routers and access points ("reporters") have reported. */
-    readonly sightings: Sightings,
-  ) {}
+    context: NodeContext,
+    office: OfficeNetworks,
+    scan: HostScan,
+    spans: () => PresenceSpans,
+    sightings: Sightings,
+  ) {
+    this.context = context;
+    this.office = office;
+    this.scan = scan;
+    this.spans = spans;
+    this.sightings = sightings;
+  }
 
   /**
    * Returns all hosts, or those of `views`, with their owners and names. Before showing them, pass

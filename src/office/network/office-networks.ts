@@ -54,13 +54,19 @@ export class OfficeNetworks implements Service {
   private checking: Promise<void> | undefined;
   private isRunning = false;
   private readonly listeners: (() => void)[] = [];
+  private readonly context: FeatureContext;
+  private readonly machine: LocalNetworks;
+  readonly listedSubnets: () => readonly string[];
 
   /** `listedSubnets` returns the office's `access.networks`. */
   constructor(
-    private readonly context: FeatureContext,
-    private readonly machine: LocalNetworks,
-    readonly listedSubnets: () => readonly string[],
+    context: FeatureContext,
+    machine: LocalNetworks,
+    listedSubnets: () => readonly string[],
   ) {
+    this.context = context;
+    this.machine = machine;
+    this.listedSubnets = listedSubnets;
     const { replica, self, config } = context;
     // With `up --trust-network`, the saved homes are ignored, so the current networks replace them.
     if (!config.trustsNetwork) this.homes = homeNetworksTable.get(replica, self, ONLY)?.networks;

@@ -83,11 +83,13 @@ interface Progress {
 export class Agreement implements Service {
   private readonly progress = new Map<NodeId, Progress>();
   private checkedMs: Millis = 0;
+  private readonly context: FeatureContext;
+  private readonly settings: SettingsHash;
 
-  constructor(
-    private readonly context: FeatureContext,
-    private readonly settings: SettingsHash,
-  ) {}
+  constructor(context: FeatureContext, settings: SettingsHash) {
+    this.context = context;
+    this.settings = settings;
+  }
 
   start(): void {
     this.context.mesh.every(CHECK_MS, () => this.check());

@@ -27,8 +27,11 @@ export class FaultPublisher implements Service {
   /** The faults at the last poll. A Pi that can't write its row still shows them itself. */
   faultsFound: readonly Fault[] = [];
   private writtenMs = Number.NEGATIVE_INFINITY;
+  private readonly context: FeatureContext;
 
-  constructor(private readonly context: FeatureContext) {}
+  constructor(context: FeatureContext) {
+    this.context = context;
+  }
 
   start(): void {
     this.context.mesh.every(CHECK_MS, () => this.poll());

@@ -32,11 +32,15 @@ const COUNTERS: readonly (readonly [name: string, label: string, help: string])[
 ];
 
 export class MeshStatus implements Service {
-  constructor(
-    private readonly context: FeatureContext,
-    private readonly nodes: () => readonly NodeView[],
-    private readonly agreement: Agreement,
-  ) {}
+  private readonly context: FeatureContext;
+  private readonly nodes: () => readonly NodeView[];
+  private readonly agreement: Agreement;
+
+  constructor(context: FeatureContext, nodes: () => readonly NodeView[], agreement: Agreement) {
+    this.context = context;
+    this.nodes = nodes;
+    this.agreement = agreement;
+  }
 
   /** Describes this node's peers and connections, and whether it is in sync with the others. */
   view(): MeshDocument {

@@ -43,11 +43,12 @@ export class Naming implements NodeNaming, Service {
   /** Whether another node had the configured name first. */
   private isTaken = false;
   private configured: NodeNaming;
+  private readonly context: NodeContext;
+  private readonly parts: NamingParts;
 
-  constructor(
-    private readonly context: NodeContext,
-    private readonly parts: NamingParts,
-  ) {
+  constructor(context: NodeContext, parts: NamingParts) {
+    this.context = context;
+    this.parts = parts;
     this.configured = parts.configured;
   }
 

@@ -67,8 +67,11 @@ const countPis = ofTables([nodeTable], (replica) => nodeTable.rows(replica).leng
 export class OfficeTime {
   /** When the clocks were last compared, among how many Pis, and how far the office was ahead. */
   private compared = { atMs: -Infinity, piCount: 0, aheadMs: 0 };
+  private readonly context: ClockContext;
 
-  constructor(private readonly context: ClockContext) {}
+  constructor(context: ClockContext) {
+    this.context = context;
+  }
 
   /** Returns the office's time. In a tie the later clock wins, as a power cut sets clocks back. */
   nowMs(): Millis {

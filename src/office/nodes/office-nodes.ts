@@ -28,8 +28,10 @@ export class Nodes {
    * which they joined. This decides who keeps a name that several Pis claim. The result is cached.
    */
   readonly arrivals: () => Arrivals;
+  private readonly context: FeatureContext;
 
-  constructor(private readonly context: FeatureContext) {
+  constructor(context: FeatureContext) {
+    this.context = context;
     const { replica, run } = context;
     // A Pi writes the entry with this key each time that it starts.
     const starts = { isChangedBy: (key: string) => key === INCARNATION_KEY };

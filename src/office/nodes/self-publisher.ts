@@ -46,12 +46,15 @@ export class SelfPublisher implements Service {
   private offline = "";
   private cancelPoll: (() => void) | undefined;
   private isStopped = false;
+  private readonly context: FeatureContext;
+  private readonly naming: NodeNaming;
+  private readonly settingsHash: SettingsHash;
 
-  constructor(
-    private readonly context: FeatureContext,
-    private readonly naming: NodeNaming,
-    private readonly settingsHash: SettingsHash,
-  ) {}
+  constructor(context: FeatureContext, naming: NodeNaming, settingsHash: SettingsHash) {
+    this.context = context;
+    this.naming = naming;
+    this.settingsHash = settingsHash;
+  }
 
   start(): void {
     const { mesh, replica, clock } = this.context;

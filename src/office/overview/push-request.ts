@@ -65,11 +65,12 @@ export class PushRequest {
   private readonly failures: Failure[] = [];
   /** The request's pairs of a sensor and a room, for which this Pi has no entry yet. */
   private readonly newAddresses = new Set<string>();
+  private readonly context: FeatureContext;
+  private readonly caller: Caller;
 
-  constructor(
-    private readonly context: FeatureContext,
-    private readonly caller: Caller,
-  ) {
+  constructor(context: FeatureContext, caller: Caller) {
+    this.context = context;
+    this.caller = caller;
     this.nowMs = context.clock.wallMs();
   }
 

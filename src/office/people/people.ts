@@ -36,13 +36,22 @@ export class People {
   private readonly newcomers = new Map<string, Millis>();
   /** Guessing a code with cookies must be as slow as guessing it by trying to register. */
   private readonly cookieChecks = new VisitorLimits();
+  private readonly context: FeatureContext;
+  readonly network: Network;
+  readonly rooms: Pick<Rooms, "known">;
+  readonly requests: NameRequests;
 
   constructor(
-    private readonly context: FeatureContext,
-    readonly network: Network,
-    readonly rooms: Pick<Rooms, "known">,
-    readonly requests: NameRequests,
-  ) {}
+    context: FeatureContext,
+    network: Network,
+    rooms: Pick<Rooms, "known">,
+    requests: NameRequests,
+  ) {
+    this.context = context;
+    this.network = network;
+    this.rooms = rooms;
+    this.requests = requests;
+  }
 
   /**
    * Returns all registered people, or the owners of `hosts`, sorted by name. Before showing them,

@@ -22,8 +22,11 @@ const NOBODY = "";
 /** Stores the requests that this Pi receives, until they are granted, closed or a day old. */
 export class NameRequests implements Service {
   private readonly limit = new TokenBucket(REQUESTS_PER_SECOND, REQUESTS_MAX);
+  private readonly context: NodeContext;
 
-  constructor(private readonly context: NodeContext) {}
+  constructor(context: NodeContext) {
+    this.context = context;
+  }
 
   start(): void {
     const { mesh, timers } = this.context;

@@ -62,8 +62,11 @@ export function indexLayout(contents: Contents): Layout {
 /** Provides the present layout, and only builds it again when something in it may have changed. */
 export class OfficeLayout {
   private cached: { readonly inputs: readonly unknown[]; readonly layout: Layout } | undefined;
+  readonly context: FeatureContext;
 
-  constructor(readonly context: FeatureContext) {}
+  constructor(context: FeatureContext) {
+    this.context = context;
+  }
 
   get now(): Layout {
     const { replica, use } = this.context;

@@ -83,14 +83,20 @@ export class ReportJob {
   private waitingCallers = 0;
   private isCancelled = false;
   private readonly prices: PeriodPrices;
+  private readonly context: FeatureContext;
+  private readonly cache: DayCache;
+  private readonly terms: Terms;
 
   /** Throws `Refused` for an unknown period, and for an unknown or ambiguous place. */
   constructor(
-    private readonly context: FeatureContext,
-    private readonly cache: DayCache,
-    private readonly terms: Terms,
+    context: FeatureContext,
+    cache: DayCache,
+    terms: Terms,
     { period: text = "last-week", span, ...place }: ReportQuery,
   ) {
+    this.context = context;
+    this.cache = cache;
+    this.terms = terms;
     const nowMs = Math.floor(officeWallMs(context));
     const requested = parseReportPeriod(text, officeWeek(context.replica).zone, nowMs);
     // A finished period uses the time zone that the office had at its end.

@@ -58,8 +58,10 @@ export class Reports implements Service, ExportSource {
   private preparedHour: number | undefined;
   private copiedOnMs: Millis | undefined;
   private isPreparing = false;
+  private readonly context: FeatureContext;
 
-  constructor(private readonly context: FeatureContext) {
+  constructor(context: FeatureContext) {
+    this.context = context;
     this.terms = new Terms(context);
     this.cache = new DayCache(context, this.terms);
   }

@@ -140,8 +140,10 @@ class DayMinutes {
   private readonly flags: Uint16Array;
   /** A cache by kind and first minute, so that the minimum, mean and maximum need only one read. */
   private readonly steps = new Map<string, ChartSteps>();
+  readonly sources: DaySources;
 
-  constructor(readonly sources: DaySources) {
+  constructor(sources: DaySources) {
+    this.sources = sources;
     this.fromMs = sources.span[0] - BEFORE_MS;
     this.toMs = sources.span[1];
     this.flags = new Uint16Array(this.minuteFrom(this.toMs));

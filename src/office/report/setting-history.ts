@@ -116,8 +116,11 @@ export class Terms {
     during: (term, room, span) => [{ span, value: this.now(term, room) }],
     before: (term, room) => this.now(term, room),
   };
+  private readonly context: FeatureContext;
 
-  constructor(private readonly context: FeatureContext) {}
+  constructor(context: FeatureContext) {
+    this.context = context;
+  }
 
   /**
    * Returns the settings for a period that ends at `endMs`. A period without readings counts as

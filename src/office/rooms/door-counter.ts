@@ -73,11 +73,13 @@ interface Tally {
 
 export class DoorCounter implements Service {
   private readonly tallies = new Map<string, Tally>();
+  private readonly context: NodeContext;
+  private readonly parts: DoorCounterParts;
 
-  constructor(
-    private readonly context: NodeContext,
-    private readonly parts: DoorCounterParts,
-  ) {}
+  constructor(context: NodeContext, parts: DoorCounterParts) {
+    this.context = context;
+    this.parts = parts;
+  }
 
   start(): void {
     const { mesh } = this.context;

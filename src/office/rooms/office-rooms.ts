@@ -58,8 +58,10 @@ export class Rooms implements Service {
    * are cached until that order or one of the `DETAIL_TABLES` changes.
    */
   private setup: Pick<OfficeNow, "arrivals" | "rules" | "details"> | undefined;
+  readonly context: FeatureContext;
 
-  constructor(readonly context: FeatureContext) {
+  constructor(context: FeatureContext) {
+    this.context = context;
     const { mesh, replica, use, run } = context;
     this.nodes = use(nodesFeature);
     this.current = new CurrentRooms(replica);

@@ -62,14 +62,25 @@ export class DeviceDiscovery implements Service {
   private state: "waiting" | "discovering" | "stopped" = "waiting";
   private lastRoundEndedMs: Millis = Number.NEGATIVE_INFINITY;
   private lookingEndsMs: Millis | undefined;
+  private readonly context: FeatureContext;
+  private readonly devices: Devices;
+  private readonly sensors: Sensors;
+  private readonly hardware: Hardware;
+  private readonly sources: readonly DiscoverySource[];
 
   constructor(
-    private readonly context: FeatureContext,
-    private readonly devices: Devices,
-    private readonly sensors: Sensors,
-    private readonly hardware: Hardware,
-    private readonly sources: readonly DiscoverySource[],
-  ) {}
+    context: FeatureContext,
+    devices: Devices,
+    sensors: Sensors,
+    hardware: Hardware,
+    sources: readonly DiscoverySource[],
+  ) {
+    this.context = context;
+    this.devices = devices;
+    this.sensors = sensors;
+    this.hardware = hardware;
+    this.sources = sources;
+  }
 
   start(): void {
     // A Pi that has just joined first waits for the office's data, because it has to know its

@@ -23,8 +23,10 @@ const QUIET_MS = 3 * SECOND_MS;
 export class FirstSync {
   /** While waiting, the number of other Pis that are known, and when that number last changed. */
   private progress: "done" | { readonly pis: number; readonly sinceMs: Millis };
+  private readonly context: FeatureContext;
 
-  constructor(private readonly context: FeatureContext) {
+  constructor(context: FeatureContext) {
+    this.context = context;
     // The chain of memberships has more than one link if another Pi admitted this one.
     const hasJoined = (context.joinedAs(context.self)?.chain?.length ?? 1) > 1;
     this.progress = hasJoined && this.countOtherPis() === 0 ? { pis: 0, sinceMs: 0 } : "done";

@@ -59,11 +59,13 @@ export class PushedOrder {
   private lossMs = Number.NEGATIVE_INFINITY;
   /** For each channel, the concurrent readings that this Pi has answered with its reading's age. */
   private readonly answered = new Map<string, string>();
+  private readonly context: NodeContext;
+  private readonly sensors: Sensors;
 
-  constructor(
-    private readonly context: NodeContext,
-    private readonly sensors: Sensors,
-  ) {}
+  constructor(context: NodeContext, sensors: Sensors) {
+    this.context = context;
+    this.sensors = sensors;
+  }
 
   /** Checks all of this Pi's readings. They may have been replaced while this Pi was off. */
   checkAll(): void {

@@ -21,11 +21,12 @@ import type { Sensors } from "./sensors.ts";
 
 export class PushedSensors implements Service {
   private readonly order: PushedOrder;
+  private readonly devices: Devices;
+  private readonly sensors: Sensors;
 
-  constructor(
-    private readonly devices: Devices,
-    private readonly sensors: Sensors,
-  ) {
+  constructor(devices: Devices, sensors: Sensors) {
+    this.devices = devices;
+    this.sensors = sensors;
     this.order = new PushedOrder(devices.context, sensors);
   }
 

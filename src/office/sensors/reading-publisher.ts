@@ -84,13 +84,16 @@ export class ReadingPublisher implements Service {
   /** The devices at the last check for readings that have begun to count. */
   private countedDevices: ReadonlyMap<string, Device> | undefined;
   private readonly wireless: WirelessPublisher;
+  private readonly context: NodeContext;
+  private readonly devices: Devices;
+  private readonly sensors: Sensors;
+  private readonly doors: Doors;
 
-  constructor(
-    private readonly context: NodeContext,
-    private readonly devices: Devices,
-    private readonly sensors: Sensors,
-    private readonly doors: Doors,
-  ) {
+  constructor(context: NodeContext, devices: Devices, sensors: Sensors, doors: Doors) {
+    this.context = context;
+    this.devices = devices;
+    this.sensors = sensors;
+    this.doors = doors;
     this.wireless = new WirelessPublisher(context, devices, sensors);
     sensors.subscribe({
       reading: (reading, sensor) => this.take(reading, sensor),

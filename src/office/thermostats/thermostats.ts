@@ -69,8 +69,10 @@ const UNKNOWN = { state: "unknown", action: "unknown", until: null } as const;
 export class Thermostats {
   /** The modes, comfort temperatures and targets for today that people have chosen. */
   readonly choices: ThermostatChoices;
+  readonly context: FeatureContext;
 
-  constructor(readonly context: FeatureContext) {
+  constructor(context: FeatureContext) {
+    this.context = context;
     this.choices = context.use(roomsFeature).targets.choices;
   }
 

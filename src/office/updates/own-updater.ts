@@ -95,9 +95,12 @@ export class OwnUpdater {
   /** When this process began or first saw the attempt, or the updater last had news of it. */
   private lastProgressMs: Millis | undefined;
   private turnSinceMs: Millis | undefined;
+  private readonly boot: string;
 
   /** `boot` is an ID that changes whenever Watercooler starts. */
-  constructor(private readonly boot: string) {}
+  constructor(boot: string) {
+    this.boot = boot;
+  }
 
   /** Returns an up-to-date report, based on the stored report and the updater's current status. */
   report(storedReport: UpdaterReport | undefined, moment: UpdaterMoment): UpdaterReport {

@@ -47,8 +47,10 @@ export class Updates implements Service {
   /** The ID of the last restart request that this process has passed on to the updater. */
   private obeyedRestart: string | undefined;
   private isStopped = false;
+  readonly context: FeatureContext;
 
-  constructor(readonly context: FeatureContext) {
+  constructor(context: FeatureContext) {
+    this.context = context;
     this.ownUpdater = new OwnUpdater(context.boot);
   }
 

@@ -99,12 +99,18 @@ export class OfficeSeeker {
   private readonly candidates = new Map<Address, { dueMs: Millis; pauseMs: Millis }>();
   private readonly sources: DiscoverySources;
   private pendingRequests = 0;
+  private readonly entering: Entering;
+  private readonly intent: JoinIntent | undefined;
+  private readonly ports: { readonly clock: Clock; readonly log: Log };
 
   constructor(
-    private readonly entering: Entering,
-    private readonly intent: JoinIntent | undefined,
-    private readonly ports: { readonly clock: Clock; readonly log: Log },
+    entering: Entering,
+    intent: JoinIntent | undefined,
+    ports: { readonly clock: Clock; readonly log: Log },
   ) {
+    this.entering = entering;
+    this.intent = intent;
+    this.ports = ports;
     const { discovery, peers, interfaces, listen } = entering.config.mesh;
     const { host } = splitListen(listen);
     const meshTag = intent === undefined ? ANY_MESH : toHex(intent.code.officeTag);

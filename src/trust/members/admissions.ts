@@ -21,10 +21,13 @@ export type JoinRefusal = (typeof JOIN_REFUSALS)[number] | "busy";
 
 /** Admits Pis that have a valid join code. */
 export class Admissions {
-  constructor(
-    private readonly context: NodeContext,
-    private readonly trust: OpenedTrust,
-  ) {}
+  private readonly context: NodeContext;
+  private readonly trust: OpenedTrust;
+
+  constructor(context: NodeContext, trust: OpenedTrust) {
+    this.context = context;
+    this.trust = trust;
+  }
 
   /**
    * Issues a credential to a Pi whose key has been verified, or returns the reason for refusing. On

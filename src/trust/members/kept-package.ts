@@ -36,12 +36,10 @@ export class KeptPackage {
    */
   private hashed: { readonly stamp: string; readonly sha256: Promise<string> } | undefined;
   private readonly buckets = new Map<string, TokenBucket>();
+  private readonly clock: Clock;
 
-  constructor(
-    updateDir: string,
-    version: string,
-    private readonly clock: Clock,
-  ) {
+  constructor(updateDir: string, version: string, clock: Clock) {
+    this.clock = clock;
     this.name = `watercooler_${version}_${ARCHITECTURE}.deb`;
     this.path = join(updateDir, "packages", this.name);
   }

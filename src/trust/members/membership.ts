@@ -24,8 +24,10 @@ export class Mesh {
   readonly tag: string;
   private readonly checked = new Map<string, Credential | undefined>();
   private replica: Replica | undefined;
+  readonly key: OfficeKey;
 
-  constructor(readonly key: OfficeKey) {
+  constructor(key: OfficeKey) {
+    this.key = key;
     this.id = key.office;
     this.tag = toHex(tagOf(key.office));
   }

@@ -14,11 +14,13 @@ const CHECK_MS = 10 * SECOND_MS;
 
 export class PackagePublisher implements Service {
   private isStopped = false;
+  private readonly context: FeatureContext;
+  private readonly keptPackage: KeptPackage;
 
-  constructor(
-    private readonly context: FeatureContext,
-    private readonly keptPackage: KeptPackage,
-  ) {}
+  constructor(context: FeatureContext, keptPackage: KeptPackage) {
+    this.context = context;
+    this.keptPackage = keptPackage;
+  }
 
   start(): void {
     void this.publish();

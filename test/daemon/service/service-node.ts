@@ -33,13 +33,12 @@ export class ServedNode {
   readonly heard: Heard[] = [];
   readonly child: ChildProcess;
   readonly ended: Promise<number | null>;
+  readonly config: string;
+  private readonly faultFile: string;
 
-  constructor(
-    socket: string,
-    readonly config: string,
-    private readonly faultFile: string,
-    watchdogMs: number,
-  ) {
+  constructor(socket: string, config: string, faultFile: string, watchdogMs: number) {
+    this.config = config;
+    this.faultFile = faultFile;
     const fault = fileURLToPath(new URL("./service-fault.mjs", import.meta.url));
     const journal = openSync(this.logFile, "w");
     const { dev, ino } = fstatSync(journal);

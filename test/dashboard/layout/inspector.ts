@@ -22,8 +22,10 @@ const sourceOf = (path: string) => readFileSync(inRepository(path), "utf8");
 export class Inspector {
   private readonly requests = new Set<Request>();
   private requestCount = 0;
+  readonly page: Page;
 
-  private constructor(readonly page: Page) {
+  private constructor(page: Page) {
+    this.page = page;
     page.on("request", (request) => {
       this.requests.add(request);
       this.requestCount++;

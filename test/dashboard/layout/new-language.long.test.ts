@@ -15,7 +15,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "node:test";
-import { inRepository, WITH_TSX } from "../../support/repository.ts";
+import { inRepository } from "../../support/repository.ts";
 import { skip } from "../chromium.ts";
 import { PSEUDO_TAG, pseudoCatalogue } from "./pseudo-language.ts";
 
@@ -63,5 +63,5 @@ test("adding a language only takes its catalogues and one line of code", { skip 
   addLanguage(copy);
   run("scripts/build.mjs", "--low-memory");
 
-  run(WITH_TSX, TOUR, ...process.argv.slice(2));
+  run(TOUR, ...process.argv.slice(2));
 });

@@ -125,12 +125,15 @@ class Tour {
   private readonly errors: string[] = [];
   private readonly shapes = new Set<string>();
   private readonly pressed = new Set<string>();
+  private readonly browser: Browser;
+  private readonly combination: Combination;
+  private readonly shots: string | undefined;
 
-  constructor(
-    private readonly browser: Browser,
-    private readonly combination: Combination,
-    private readonly shots: string | undefined,
-  ) {}
+  constructor(browser: Browser, combination: Combination, shots: string | undefined) {
+    this.browser = browser;
+    this.combination = combination;
+    this.shots = shots;
+  }
 
   async openTab(reader: "administrator" | "visitor"): Promise<Inspector> {
     const { screen, theme, language } = this.combination;

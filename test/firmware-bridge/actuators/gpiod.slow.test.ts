@@ -6,7 +6,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "node:test";
 import { openGpiodOutput } from "#firmware-bridge/buses/gpio/gpiod";
-import { WITH_TSX } from "../../support/repository.ts";
 import { until } from "../../support/until.ts";
 
 /**
@@ -93,7 +92,7 @@ for (const signal of ["SIGKILL", "SIGTERM"] as const) {
       await (await openGpiodOutput({ pin: 17, safe: 0 }, "")).set(1);
       setInterval(() => {}, 1000);`;
     const env = { ...process.env, PATH: tools.path };
-    const args = [WITH_TSX, "--input-type=module", "-e", program];
+    const args = ["--input-type=module", "-e", program];
     const node = spawn(process.execPath, args, { env, stdio: "ignore" });
 
     try {

@@ -8,7 +8,7 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test, { type TestContext } from "node:test";
 import { folder } from "../../support/cli-harness.ts";
-import { inRepository, WITH_TSX } from "../../support/repository.ts";
+import { inRepository } from "../../support/repository.ts";
 import { readDirective } from "../../support/service-unit.ts";
 import { until } from "../../support/until.ts";
 
@@ -27,7 +27,7 @@ async function startNode(context: TestContext) {
   writeFileSync(pin, "on\n");
 
   const env = { ...process.env, RUNTIME_DIRECTORY: folder(context) };
-  const args = [WITH_TSX, "--input-type=module", "-e", PROGRAM, pin];
+  const args = ["--input-type=module", "-e", PROGRAM, pin];
   const node = spawn(process.execPath, args, { env, detached: true });
   context.after(() => node.kill("SIGKILL"));
   await once(node.stdout, "data");

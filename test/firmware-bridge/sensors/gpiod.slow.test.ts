@@ -6,7 +6,6 @@ import { join } from "node:path";
 import test from "node:test";
 import { diagnose } from "#base/problems/diagnoses";
 import { openGpiodLine } from "#firmware-bridge/buses/gpio/gpiod";
-import { WITH_TSX } from "../../support/repository.ts";
 import { until } from "../../support/until.ts";
 import { folderOf } from "./folder-of.ts";
 
@@ -95,7 +94,7 @@ test("no gpiomon process is left after the node is killed", async () => {
     await openGpiodLine({ pin: 17 }, { level: () => {}, closed: () => {} }, "");
     setInterval(() => {}, 1000);`;
   const env = { ...process.env, PATH: `${tools}:${process.env.PATH}` };
-  const args = [WITH_TSX, "--input-type=module", "-e", program];
+  const args = ["--input-type=module", "-e", program];
   const node = spawn(process.execPath, args, { env, stdio: "ignore" });
   const pidFile = `${line}.watched`;
   const pid = () => (existsSync(pidFile) ? Number(readFileSync(pidFile, "utf8")) : 0);

@@ -21,12 +21,15 @@ export type Mishap = "error" | "garbled" | "missed" | "restart";
 /** Lists the mishaps that could happen until `endMs`, and lets the one at index `chosen` happen. */
 export class Noise {
   readonly possible: string[] = [];
+  readonly clock: Clock;
+  private readonly endMs: Millis;
+  private readonly chosen: number | undefined;
 
-  constructor(
-    readonly clock: Clock,
-    private readonly endMs: Millis,
-    private readonly chosen: number | undefined,
-  ) {}
+  constructor(clock: Clock, endMs: Millis, chosen: number | undefined) {
+    this.clock = clock;
+    this.endMs = endMs;
+    this.chosen = chosen;
+  }
 
   /** Returns the mishap of this operation, if there is one. For "error", it throws instead. */
   disturb(operation: string, ...mishaps: readonly Mishap[]): Mishap | undefined {
@@ -95,8 +98,11 @@ export function noisyFiles(noise: Noise, files: SensorFiles): SensorFiles {
 export class NoisyPins {
   private readonly levels = new Map<number, LineLevel>();
   private readonly interrupts = new Map<number, () => void>();
+  private readonly noise: Noise;
 
-  constructor(private readonly noise: Noise) {}
+  constructor(noise: Noise) {
+    this.noise = noise;
+  }
 
   drive(pin: number, level: LineLevel): void {
     this.levels.set(pin, level);

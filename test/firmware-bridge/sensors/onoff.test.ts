@@ -29,12 +29,10 @@ function fakeSysfs(context: TestContext) {
     isExported = true;
     notify: ValueCallback = () => {};
     private readonly file: string;
+    private readonly edge;
 
-    constructor(
-      number: number,
-      direction: string,
-      private readonly edge = "none",
-    ) {
+    constructor(number: number, direction: string, edge = "none") {
+      this.edge = edge;
       mkdirSync(join(root, `gpio${number}`));
       this.file = join(root, `gpio${number}`, "value");
       this.drive(1);

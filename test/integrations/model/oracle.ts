@@ -95,11 +95,12 @@ interface Thread {
 
 export class Oracle {
   readonly threads: readonly Thread[];
+  private readonly history: History;
+  private readonly seen: Observations;
 
-  constructor(
-    private readonly history: History,
-    private readonly seen: Observations,
-  ) {
+  constructor(history: History, seen: Observations) {
+    this.history = history;
+    this.seen = seen;
     this.threads = (Object.keys(AUDIENCES) as Destination[]).flatMap((destination) =>
       SENSOR_NAMES.map((sensor) => ({
         destination,

@@ -99,11 +99,13 @@ class Player {
   };
   private readonly healers = new Map<Incident, () => void>();
   private readonly backlog = new Set<Reading>();
+  private readonly history: History;
+  private readonly office: MemoryOffice;
 
-  constructor(
-    private readonly history: History,
-    private readonly office: MemoryOffice,
-  ) {}
+  constructor(history: History, office: MemoryOffice) {
+    this.history = history;
+    this.office = office;
+  }
 
   private get nowS(): number {
     return Math.floor((this.office.world.scheduler.nowMs - SET_UP_MS) / SECOND_MS);

@@ -32,11 +32,13 @@ export class Party {
   readonly events: ConnectionEvent[] = [];
   /** Called on each event, before the test continues. */
   reaction: (event: ConnectionEvent) => void = () => {};
+  readonly id: NodeId;
+  readonly transport: ConnectionTransport;
 
-  constructor(
-    readonly id: NodeId,
-    readonly transport: ConnectionTransport,
-  ) {}
+  constructor(id: NodeId, transport: ConnectionTransport) {
+    this.id = id;
+    this.transport = transport;
+  }
 
   async start(): Promise<this> {
     await this.transport.start((event) => {

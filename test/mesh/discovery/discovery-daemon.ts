@@ -18,8 +18,11 @@ export interface MeshDocument {
 export class Daemons {
   readonly office = new RealOffice();
   private readonly folder = this.office.folder;
+  private readonly lan: Lan;
 
-  constructor(private readonly lan: Lan) {}
+  constructor(lan: Lan) {
+    this.lan = lan;
+  }
 
   /** Starts a daemon on a host of the LAN. `mesh` is that section of its configuration. */
   start(at: number, mesh: object = {}): Daemon {
@@ -45,11 +48,10 @@ export class Daemons {
 export class Daemon {
   log = "";
   private readonly child: ChildProcess;
+  private readonly space: string;
 
-  constructor(
-    private readonly space: string,
-    configPath: string,
-  ) {
+  constructor(space: string, configPath: string) {
+    this.space = space;
     const words = [process.execPath, PROGRAM, "up", "--config", configPath];
     const stdio: ["ignore", "ignore", "pipe"] = ["ignore", "ignore", "pipe"];
     const env = { ...process.env, ...RUNTIME_ENV };

@@ -2,7 +2,6 @@ import { type ChildProcess, execFileSync, spawn, spawnSync } from "node:child_pr
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import type { DiscoveryState, Hint } from "#mesh/discovery/discovery-port";
-import { WITH_TSX } from "../../support/repository.ts";
 import { underLoad } from "../../support/until.ts";
 
 const HOST_SCRIPT = fileURLToPath(new URL("./discovery-host.ts", import.meta.url));
@@ -55,7 +54,7 @@ export class HostProcess {
   readonly child: ChildProcess;
 
   constructor(space: string, ...words: string[]) {
-    const command = ["netns", "exec", space, process.execPath, WITH_TSX, HOST_SCRIPT, ...words];
+    const command = ["netns", "exec", space, process.execPath, HOST_SCRIPT, ...words];
     this.child = spawn("ip", command, { stdio: ["pipe", "pipe", "pipe"] });
     const { stdout, stderr } = this.child;
     if (stdout !== null) {
@@ -112,11 +111,10 @@ export class Lan {
   private readonly prefix = `wcd${process.pid}n${Lan.made++}`;
   private readonly bridge = `${this.prefix}b`;
   private readonly spaces: string[] = [];
+  private readonly families: { readonly ipv6: "with" | "without" };
 
-  constructor(
-    hosts: number,
-    private readonly families: { readonly ipv6: "with" | "without" },
-  ) {
+  constructor(hosts: number, families: { readonly ipv6: "with" | "without" }) {
+    this.families = families;
     this.spaces.push(this.bridge);
     ip("netns", "add", this.bridge);
     ip("-n", this.bridge, "link", "add", "br0", "type", "bridge", "mcast_snooping", "0");

@@ -5,7 +5,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "node:test";
 import { fileURLToPath } from "node:url";
-import { WITH_TSX } from "../../support/repository.ts";
 
 const SCRIPT = fileURLToPath(new URL("./store-damage-files.ts", import.meta.url));
 const SEED = Number(process.env.STORE_SEED ?? Date.now() % 2 ** 31);
@@ -17,7 +16,7 @@ test(`${PLACES} damaged places: intact data or a new file, never a crash or a ha
   t.diagnostic(`seed ${SEED}`);
   const folder = mkdtempSync(join(tmpdir(), "watercooler-damage-"));
   try {
-    const args = [WITH_TSX, SCRIPT, folder, String(SEED), String(PLACES)];
+    const args = [SCRIPT, folder, String(SEED), String(PLACES)];
     const ran = spawnSync(process.execPath, args, { encoding: "utf8", timeout: LIMIT_MS });
     assert.equal(ran.status, 0, ran.stderr || String(ran.signal));
     const outcomes = JSON.parse(ran.stdout) as Record<string, number>;

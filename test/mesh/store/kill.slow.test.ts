@@ -9,7 +9,6 @@ import { fileURLToPath } from "node:url";
 import type { Log } from "#base/log";
 import { randomInt, SeededRandom } from "#base/random";
 import { openStore } from "#mesh/store/open";
-import { WITH_TSX } from "../../support/repository.ts";
 import { assertHistory, HistoryCache } from "./store-history.ts";
 
 const WRITER = fileURLToPath(new URL("./store-writer.ts", import.meta.url));
@@ -22,7 +21,7 @@ const ACKS_MAX = 120;
 
 /** Runs the writer, kills it, and returns the last commit that it acknowledged. */
 async function killedWriter(path: string, acks: number): Promise<number> {
-  const child = spawn(process.execPath, [WITH_TSX, WRITER, path, DURABLE_EVERY], {
+  const child = spawn(process.execPath, [WRITER, path, DURABLE_EVERY], {
     stdio: ["ignore", "pipe", "pipe"],
   });
   let out = "";

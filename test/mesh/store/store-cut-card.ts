@@ -5,7 +5,6 @@ import { fileURLToPath } from "node:url";
 import { silentLog } from "#base/log";
 import { randomInt, SeededRandom } from "#base/random";
 import { openStore } from "#mesh/store/open";
-import { WITH_TSX } from "../../support/repository.ts";
 import { assertHistory, HistoryCache } from "./store-history.ts";
 
 // Simulates power cuts while a store is written. Its disk is an ext4 image on an XFS file system,
@@ -61,7 +60,7 @@ function cutsOf(name: string, durableEvery: number, count: number): readonly Cut
   image(disk, "64M", ["mkfs.ext4", "-q"], join(folder, name));
   const output = join(folder, `${name}.acks`);
   writeFileSync(output, "");
-  const args = [WITH_TSX, WRITER, join(folder, name, "state.db"), String(durableEvery)];
+  const args = [WRITER, join(folder, name, "state.db"), String(durableEvery)];
   const stdio = ["ignore", openSync(output, "a"), "inherit"] as const;
   const { pid } = spawn(process.execPath, args, { stdio: [...stdio] });
   if (pid === undefined) throw new Error("the writer did not start");

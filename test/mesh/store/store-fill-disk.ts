@@ -5,7 +5,6 @@ import { join } from "node:path";
 import type { Log, LogLevel } from "#base/log";
 import { openStore } from "#mesh/store/open";
 import type { Store, StoreFailure } from "#mesh/store/port";
-import { WITH_TSX } from "../../support/repository.ts";
 import { failCard, fill, mountCard, mountTmpfs, replaceCard } from "../../support/small-disks.ts";
 import { assertHistory, batchAt } from "./store-history.ts";
 
@@ -30,7 +29,7 @@ function openElsewhere(path: string): string {
     const opened = openStore(process.argv[2], { write: () => {} });
     process.stdout.write(opened.ok ? "opened" : opened.error.message);`;
   const module = new URL("../../../src/mesh/store/open.ts", import.meta.url).href;
-  const args = [WITH_TSX, "--input-type=module", "-e", code, module, path];
+  const args = ["--input-type=module", "-e", code, module, path];
   return execFileSync(process.execPath, args, { encoding: "utf8" });
 }
 

@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { inRepository, WITH_TSX } from "../../support/repository.ts";
+import { inRepository } from "../../support/repository.ts";
 
 /** Why a test that mounts file systems can't run here; false if it can. */
 export function mountsMissing(...tools: string[]): string | false {
@@ -18,7 +18,7 @@ export function mountsMissing(...tools: string[]): string | false {
 export function inOwnMounts(script: string, ...words: readonly string[]): string {
   const file = inRepository(script);
   const isolate = ["--mount", "--propagation", "private", "--kill-child"];
-  const command = [...isolate, process.execPath, WITH_TSX, file, ...words];
+  const command = [...isolate, process.execPath, file, ...words];
   const { status, stdout, stderr } = spawnSync("unshare", command, { encoding: "utf8" });
   if (status === 0) return stdout;
 

@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import test from "node:test";
 import { fileURLToPath } from "node:url";
-import { WITH_TSX } from "../../support/repository.ts";
 
 const TORTURE = fileURLToPath(new URL("../../system/chaos/torture-store.ts", import.meta.url));
 const KILLS = "8";
@@ -11,7 +10,7 @@ test(`after ${KILLS} kills the store has every durable write, and no dot was use
   // On failure, it exits with an error code and prints the lost writes to standard error.
   const output = execFileSync(
     process.execPath,
-    [WITH_TSX, TORTURE, "--kills", KILLS, "--cuts", "0", "--json"],
+    [TORTURE, "--kills", KILLS, "--cuts", "0", "--json"],
     { encoding: "utf8", stdio: ["ignore", "pipe", "inherit"] },
   );
   const counts = JSON.parse(output) as Record<string, number>;

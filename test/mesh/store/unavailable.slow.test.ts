@@ -6,7 +6,6 @@ import test from "node:test";
 import { silentLog } from "#base/log";
 import { UnavailableStore } from "#mesh/store/unavailable-store";
 import { markIn, stoppedNode, tempFolder } from "../../daemon/backup/backup-files.ts";
-import { WITH_TSX } from "../../support/repository.ts";
 
 const NOBODY = 65_534;
 
@@ -68,7 +67,7 @@ test("missing permissions are an error, and the node does not wait for them", (t
     const opened = openOrUnavailable(process.argv[2], log);
     process.stdout.write(opened.ok ? "opened" : opened.error);`;
   const files = [join(data, "state.db"), join(folder, "other.db")];
-  const args = [WITH_TSX, "--input-type=module", "-e", code, module, ...files];
+  const args = ["--input-type=module", "-e", code, module, ...files];
   const output = execFileSync(process.execPath, args, { encoding: "utf8" });
   chmodSync(data, 0o755);
   assert.match(output, /Check who owns the (?:file|folder)/);

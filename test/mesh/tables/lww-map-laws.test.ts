@@ -28,8 +28,11 @@ class Office {
   readonly sent: Entry[] = [];
   readonly replaced = new Set<string>();
   private nowMs = 0;
+  private readonly table: AnyLwwMap;
 
-  constructor(private readonly table: AnyLwwMap) {}
+  constructor(table: AnyLwwMap) {
+    this.table = table;
+  }
 
   site(at: number): Site {
     return this.sites[at] as Site;

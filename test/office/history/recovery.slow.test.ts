@@ -23,8 +23,11 @@ class Office {
   /** The values that the lab has measured, by the start of their hour. */
   private readonly hours = new Map<Millis, number[]>();
   private count = 0;
+  readonly nodes: readonly [lab: TimedNode, ...TimedNode[]];
 
-  constructor(readonly nodes: readonly [lab: TimedNode, ...TimedNode[]]) {}
+  constructor(nodes: readonly [lab: TimedNode, ...TimedNode[]]) {
+    this.nodes = nodes;
+  }
 
   /** Sets all clocks, and waits until every node has the lab's next reading. */
   async measureAt(wallMs: Millis): Promise<void> {

@@ -5,7 +5,6 @@ import { fileURLToPath } from "node:url";
 import type { HistoryDocument } from "#office/history/schemas";
 import { NodeProcess } from "../../support/node-process.ts";
 import { RealOffice } from "../../support/real-office.ts";
-import { WITH_TSX } from "../../support/repository.ts";
 import { until } from "../../support/until.ts";
 
 const PROGRAM = fileURLToPath(new URL("./timed-node.ts", import.meta.url));
@@ -17,9 +16,7 @@ export class TimedNode extends NodeProcess {
 
   async startAt(wallMs: number): Promise<void> {
     const args = [this.prepare(), String(wallMs)];
-    this.watch(
-      fork(PROGRAM, args, { execArgv: [WITH_TSX], stdio: ["ignore", "ignore", "pipe", "ipc"] }),
-    );
+    this.watch(fork(PROGRAM, args, { execArgv: [], stdio: ["ignore", "ignore", "pipe", "ipc"] }));
     await until(`${this.name} starts`, () => this.api !== undefined);
   }
 

@@ -73,8 +73,10 @@ export class Hardware {
   readonly valves = new Map<string, Valve>();
   /** While this is true, nothing hears a command or reports its state. */
   private isAway = false;
+  private readonly office: MemoryOffice;
 
-  constructor(private readonly office: MemoryOffice) {
+  constructor(office: MemoryOffice) {
+    this.office = office;
     const models = { tasmota: "tasmota", shelly: "shelly-plus", http: "shelly1" } as const;
     for (const [platform, model] of Object.entries(models)) {
       for (const place of wiringsOf(platform).map(placeOf)) {

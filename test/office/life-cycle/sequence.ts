@@ -60,8 +60,10 @@ class Sequence {
   private readonly ledger = new Ledger();
   private readonly watch: HardwareWatch;
   private newIdCount = 0;
+  private readonly office: EditedOffice;
 
-  constructor(private readonly office: EditedOffice) {
+  constructor(office: EditedOffice) {
+    this.office = office;
     this.watch = new HardwareWatch(office.hardware);
   }
 

@@ -116,8 +116,11 @@ class History {
   /** When someone last wanted each plug to be on, by its address. */
   private readonly wantedMs = new Map<string, Millis>();
   private recent: { readonly shown: Shown; readonly atMs: Millis }[] = [];
+  private readonly site: Site;
 
-  constructor(private readonly site: Site) {}
+  constructor(site: Site) {
+    this.site = site;
+  }
 
   /** Sets up two or three Pis, and two rooms that each have a thermometer and a plug. */
   async begin(seed: number): Promise<void> {

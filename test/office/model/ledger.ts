@@ -68,7 +68,11 @@ export function roomOf({ things }: Shown, device: Fields): unknown {
 
 /** The changes that have reached a Pi. */
 export class Ledger {
-  constructor(readonly changes: readonly Change[]) {}
+  readonly changes: readonly Change[];
+
+  constructor(changes: readonly Change[]) {
+    this.changes = changes;
+  }
 
   /** Whether anyone has changed a thing. */
   has(key: string): boolean {

@@ -34,8 +34,11 @@ export class Site {
   private readonly known = new Map<MemoryPi, ReadonlySet<Change>>();
   private readonly shownAt = new Map<string, Shown>();
   private namingCount = 0;
+  readonly office: MemoryOffice;
 
-  constructor(readonly office: MemoryOffice) {}
+  constructor(office: MemoryOffice) {
+    this.office = office;
+  }
 
   get nowMs(): Millis {
     return this.office.world.scheduler.nowMs;

@@ -21,13 +21,16 @@ export interface Choices {
 
 export class Turn {
   private readonly random: SeededRandom;
+  readonly site: Site;
+  readonly pi: MemoryPi;
+  readonly shown: Shown;
+  private readonly choices: Choices;
 
-  constructor(
-    readonly site: Site,
-    readonly pi: MemoryPi,
-    readonly shown: Shown,
-    private readonly choices: Choices,
-  ) {
+  constructor(site: Site, pi: MemoryPi, shown: Shown, choices: Choices) {
+    this.site = site;
+    this.pi = pi;
+    this.shown = shown;
+    this.choices = choices;
     this.random = new SeededRandom(choices.seed);
   }
 

@@ -39,12 +39,10 @@ class Door implements Sensor {
 class Hall {
   readonly world: World;
   private readonly doors = new Map<SimHost, { door: Door; process: SimProcess | undefined }>();
+  private readonly resetMinute: number | undefined;
 
-  constructor(
-    count: number,
-    private readonly resetMinute?: number,
-    seed = 7,
-  ) {
+  constructor(count: number, resetMinute?: number, seed = 7) {
+    this.resetMinute = resetMinute;
     this.world = new World({ seed });
     this.world.startHosts(count);
     for (const host of this.world.hosts) this.doorOf(host);

@@ -23,12 +23,14 @@ class Site {
   /** The key of its kitchen. */
   readonly kitchen: string;
   readonly subnet: string;
+  readonly pi: Host;
+  readonly building: string;
+  readonly bridge: "br0" | "br1";
 
-  constructor(
-    readonly pi: Host,
-    readonly building: string,
-    readonly bridge: "br0" | "br1",
-  ) {
+  constructor(pi: Host, building: string, bridge: "br0" | "br1") {
+    this.pi = pi;
+    this.building = building;
+    this.bridge = bridge;
     this.kitchen = `kitchen-${building.toLowerCase()}`;
     this.subnet = `10.${77 + pi.number}.0`;
   }

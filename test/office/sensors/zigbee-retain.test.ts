@@ -29,11 +29,12 @@ class FakeOptions {
   /** The addresses for which a request has arrived. */
   readonly requested: string[] = [];
   isListening = true;
+  private readonly broker: FakeBroker;
+  private readonly config: Config;
 
-  constructor(
-    private readonly broker: FakeBroker,
-    private readonly config: Config,
-  ) {
+  constructor(broker: FakeBroker, config: Config) {
+    this.broker = broker;
+    this.config = config;
     this.publishInfo();
     broker.onPublish = (topic, text) => {
       assert.equal(topic, "zigbee2mqtt/bridge/request/device/options");

@@ -32,13 +32,15 @@ class CooledRoom {
   readonly commandsByDay: number[] = [];
   readonly steps = { working: 0, pleasant: 0, off: 0 };
   private mayRunMs = 0;
+  private readonly world: WinterOffice;
+  readonly room: Room;
+  private readonly intakeError: number;
 
   /** The unit's own thermometer reads `intakeError` °C above the room's true temperature. */
-  constructor(
-    private readonly world: WinterOffice,
-    readonly room: Room,
-    private readonly intakeError: number,
-  ) {
+  constructor(world: WinterOffice, room: Room, intakeError: number) {
+    this.world = world;
+    this.room = room;
+    this.intakeError = intakeError;
     this.unit = new FakeAirConditioner(world.office.broker, `${room.name}-unit`);
     room.degC = 26;
   }

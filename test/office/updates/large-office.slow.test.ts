@@ -29,8 +29,10 @@ class SimulatedPi {
   /** The side of a network partition that this Pi is on. */
   part = 0;
   isOn: boolean;
+  readonly number: number;
 
-  constructor(readonly number: number) {
+  constructor(number: number) {
+    this.number = number;
     this.id = `did:key:${String(number).padStart(3, "0")}` as NodeId;
     this.isOn = number % 10 !== 0;
   }
@@ -53,8 +55,11 @@ class LargeOffice {
   private nowMs = 0;
   /** The reports of all Pis in the last steps, the newest first. */
   private readonly past: RolloutPi[][] = [];
+  private readonly build: "good" | "bad";
 
-  constructor(private readonly build: "good" | "bad") {}
+  constructor(build: "good" | "bad") {
+    this.build = build;
+  }
 
   run(spanMs: number): void {
     for (const endMs = this.nowMs + spanMs; this.nowMs < endMs; this.nowMs += STEP_MS) this.step();

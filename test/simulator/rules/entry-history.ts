@@ -76,8 +76,11 @@ export class EntryHistory {
   /** Since when each peer has sent so many duplicates that a PRUNE must follow. */
   readonly uselessMs = new Map<NodeId, Millis>();
   prunedMs = Number.NEGATIVE_INFINITY;
+  private readonly replica: Replica;
 
-  constructor(private readonly replica: Replica) {}
+  constructor(replica: Replica) {
+    this.replica = replica;
+  }
 
   /** Called before the node handles an event: afterwards all entries in it are known. */
   expect(event: NodeStep["event"], before: ViewsNow, nowMs: Millis): void {

@@ -130,8 +130,11 @@ export class NodeRules {
   private readonly checks = new WeakMap<object, number>();
   /** Checks until a disk that failed must have everything again. */
   private readonly recovering = new WeakMap<object, number>();
+  private readonly report: (rule: RuleSource, host: SimHost, detail: string) => void;
 
-  constructor(private readonly report: (rule: RuleSource, host: SimHost, detail: string) => void) {}
+  constructor(report: (rule: RuleSource, host: SimHost, detail: string) => void) {
+    this.report = report;
+  }
 
   onStart(host: SimHost): void {
     this.check(AT_START, host);

@@ -44,11 +44,12 @@ export class Watcher {
   private readonly history = new NodeHistory();
   private readonly entries: EntryHistory | undefined;
   private before: ViewsNow = { active: NOBODY, passive: NOBODY, eager: NOBODY, lazy: NOBODY };
+  private readonly node: Watched;
+  private readonly report: (rule: RuleSource, detail: string) => void;
 
-  constructor(
-    private readonly node: Watched,
-    private readonly report: (rule: RuleSource, detail: string) => void,
-  ) {
+  constructor(node: Watched, report: (rule: RuleSource, detail: string) => void) {
+    this.node = node;
+    this.report = report;
     this.before = this.views();
     this.entries = node.mesh && new EntryHistory(node.mesh.replica);
   }

@@ -50,12 +50,12 @@ export class ScaleMesh {
   /** For each broadcast, the nodes that received it. */
   private readonly seen: Uint8Array[] = [];
   private readonly entries: Entry[] = [];
+  private readonly parameters: OverlayParameters;
+  private readonly size: number;
 
-  constructor(
-    seed: number,
-    private readonly parameters: OverlayParameters,
-    private readonly size: number,
-  ) {
+  constructor(seed: number, parameters: OverlayParameters, size: number) {
+    this.parameters = parameters;
+    this.size = size;
     this.random = new SeededRandom(seed);
   }
 

@@ -63,11 +63,10 @@ class OfficeDay {
   readonly samples: Sample[] = [];
   private bytes = 0;
   private readonly floors: readonly (readonly SimHost[])[];
+  private readonly nodes: number;
 
-  constructor(
-    private readonly nodes: number,
-    seed: number,
-  ) {
+  constructor(nodes: number, seed: number) {
+    this.nodes = nodes;
     this.world = new World({ seed });
     const { network } = this.world;
     network.watch = (_from, _to, message) => {

@@ -13,11 +13,12 @@ export class FakeActuator implements ActuatorDriver {
   readonly read?: () => Promise<ActuatorStatus>;
   /** Each command that it got. */
   readonly commands: { readonly state: Switched; readonly atMs: Millis }[] = [];
+  private readonly nowMs: () => Millis;
+  private readonly platform: string;
 
-  constructor(
-    private readonly nowMs: () => Millis,
-    private readonly platform: string,
-  ) {
+  constructor(nowMs: () => Millis, platform: string) {
+    this.nowMs = nowMs;
+    this.platform = platform;
     this.hasTimer = ["shelly", "tasmota"].includes(platform);
     if (["ir", "http", "mqtt"].includes(platform)) return;
     this.read = async () => {

@@ -10,13 +10,15 @@ export class FakeAirConditioner {
   readonly commands: string[] = [];
   readonly settings;
   private temperature = 27;
+  private readonly broker: FakeBroker;
+  private readonly id: string;
+  private readonly announced: object;
 
   /** `announced` replaces fields of its discovery message. */
-  constructor(
-    private readonly broker: FakeBroker,
-    private readonly id: string,
-    private readonly announced: object = {},
-  ) {
+  constructor(broker: FakeBroker, id: string, announced: object = {}) {
+    this.broker = broker;
+    this.id = id;
+    this.announced = announced;
     this.settings = { platform: "mqtt_climate", discovery_id: id, entity: "climate" };
     const others = broker.onPublish;
     broker.onPublish = (topic, text) =>

@@ -20,12 +20,14 @@ export class FakeWills {
   /** MQTT 3.1.1 has no delay for a will. */
   version: "5" | "3.1.1" = "5";
   private readonly sessions = new Map<string, Session>();
+  private readonly publish: (topic: string, text: string) => void;
+  private readonly timers: Timers | undefined;
 
   /** Without `timers`, no will is ever sent. */
-  constructor(
-    private readonly publish: (topic: string, text: string) => void,
-    private readonly timers?: Timers,
-  ) {}
+  constructor(publish: (topic: string, text: string) => void, timers?: Timers) {
+    this.publish = publish;
+    this.timers = timers;
+  }
 
   get count(): number {
     return this.sessions.size;

@@ -19,11 +19,13 @@ export class MemoryNetwork {
   private readonly partitions = new Set<string>();
   private pipes: readonly MemoryPipe[] = [];
   private nextPort = FIRST_PORT;
+  readonly schedule: Schedule;
+  readonly monotonicMs: () => Millis;
 
-  constructor(
-    readonly schedule: Schedule,
-    readonly monotonicMs: () => Millis,
-  ) {}
+  constructor(schedule: Schedule, monotonicMs: () => Millis) {
+    this.schedule = schedule;
+    this.monotonicMs = monotonicMs;
+  }
 
   /** Creates a node's transport. `listen` is `host:port`; port 0 chooses a free one. */
   transport(identity: ConnectionIdentity, listen: string): MemoryTransport {
@@ -87,12 +89,14 @@ export class MemoryTransport implements ConnectionTransport {
   private readonly dialling = new Set<Address>();
   private address: Address | undefined;
   private stopped = false;
+  private readonly network: MemoryNetwork;
+  private readonly identity: ConnectionIdentity;
+  private readonly listen: string;
 
-  constructor(
-    private readonly network: MemoryNetwork,
-    private readonly identity: ConnectionIdentity,
-    private readonly listen: string,
-  ) {
+  constructor(network: MemoryNetwork, identity: ConnectionIdentity, listen: string) {
+    this.network = network;
+    this.identity = identity;
+    this.listen = listen;
     this.table = new ConnectionTable(identity, network.monotonicMs);
   }
 

@@ -36,12 +36,14 @@ export class FakeLan {
   readonly lookups: { by: FakeMachine; server: string; atMs: Millis }[] = [];
   nameServers: readonly string[] = [];
   readonly listeners = new Set<(ip: string) => void>();
+  readonly subnet: string;
+  readonly nowMs: () => Millis;
+  readonly router: LanHost | undefined;
 
-  constructor(
-    readonly subnet: string,
-    readonly nowMs: () => Millis,
-    readonly router?: LanHost,
-  ) {
+  constructor(subnet: string, nowMs: () => Millis, router?: LanHost) {
+    this.subnet = subnet;
+    this.nowMs = nowMs;
+    this.router = router;
     if (router !== undefined) this.hosts.add(router);
   }
 

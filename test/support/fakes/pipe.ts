@@ -14,11 +14,13 @@ export class MemoryPipe implements Pipe {
   private connection: PeerConnection | undefined;
   private isConnected = true;
   private isReading = true;
+  private readonly schedule: Schedule;
+  readonly owner: NodeId;
 
-  private constructor(
-    private readonly schedule: Schedule,
-    readonly owner: NodeId,
-  ) {}
+  private constructor(schedule: Schedule, owner: NodeId) {
+    this.schedule = schedule;
+    this.owner = owner;
+  }
 
   /** Creates both ends of a connection. */
   static pair(schedule: Schedule, one: NodeId, other: NodeId): readonly [MemoryPipe, MemoryPipe] {

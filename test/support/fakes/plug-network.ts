@@ -50,9 +50,11 @@ export class ServedPlug {
   private https: Server | undefined;
   private readonly server = createServer(this.listenerFor("http"));
   private readonly sockets = new WebSocketServer({ server: this.server, path: "/rpc" });
+  plug: FakePlug;
 
   /** Assign another `plug` to give it this address. */
-  private constructor(public plug: FakePlug) {
+  private constructor(plug: FakePlug) {
+    this.plug = plug;
     this.sockets.on("connection", (socket) =>
       socket.on("message", (frame) =>
         socket.send(JSON.stringify(this.plug.shelly.answerFrame(JSON.parse(String(frame))))),

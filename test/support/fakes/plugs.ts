@@ -78,11 +78,10 @@ export class FakePlug {
   private overloadedMs: Millis = 0;
   /** During a power cut: when it ends, and whether the relay was on before. */
   private cut: { readonly endsMs: Millis; readonly wasOn: boolean } | undefined;
+  readonly model: PlugModel;
 
-  constructor(
-    readonly model: PlugModel,
-    options: PlugOptions = {},
-  ) {
+  constructor(model: PlugModel, options: PlugOptions = {}) {
+    this.model = model;
     const { speed = 1 } = options;
     this.mac = options.mac ?? "A8032ABE54DC";
     this.password = options.password;

@@ -8,8 +8,11 @@ import type { SimHost } from "../../simulator/host.ts";
 export class FakeRadio implements Radio {
   readonly listeners = new Set<RadioListener>();
   private activeEndsMs = Number.NEGATIVE_INFINITY;
+  private readonly clock: Clock;
 
-  constructor(private readonly clock: Clock) {}
+  constructor(clock: Clock) {
+    this.clock = clock;
+  }
 
   get mode(): "off" | "passive" | "active" {
     if (this.listeners.size === 0) return "off";

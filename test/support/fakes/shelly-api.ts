@@ -81,8 +81,11 @@ export class LaterShelly {
   refusals = 0;
   private readonly nonces = new Map<string, { readonly madeMs: Millis; count: number }>();
   private throttledMs: Millis | undefined;
+  private readonly plug: FakePlug;
 
-  constructor(private readonly plug: FakePlug) {}
+  constructor(plug: FakePlug) {
+    this.plug = plug;
+  }
 
   get id(): string {
     return `shellyplusplugs-${this.plug.mac.toLowerCase()}`;

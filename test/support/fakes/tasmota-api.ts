@@ -16,8 +16,11 @@ export class TasmotaApi {
   bitsAs: "digits" | "number" = "digits";
   /** An old version with `WebLog 0` obeys, but has no answer. */
   needsWebLog = false;
+  private readonly plug: FakePlug;
 
-  constructor(private readonly plug: FakePlug) {}
+  constructor(plug: FakePlug) {
+    this.plug = plug;
+  }
 
   get pulseS(): number {
     return this.pulse > 111 ? this.pulse - 100 : this.pulse / 10;

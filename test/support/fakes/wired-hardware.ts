@@ -21,8 +21,10 @@ export function wiredHardwareMissing(): string | false {
 export class WiredHardware {
   private readonly folder: string;
   private cable: ChildProcess | undefined;
+  private readonly pi: Host;
 
-  constructor(private readonly pi: Host) {
+  constructor(pi: Host) {
+    this.pi = pi;
     this.folder = join(pi.folder, pi.name);
   }
 

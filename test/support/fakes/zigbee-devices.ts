@@ -10,11 +10,13 @@ import type { FakeBroker } from "./broker.ts";
 export class ZigbeeDevice {
   private cache: Readonly<Record<string, unknown>> = {};
   private messages = 0;
+  protected readonly broker: FakeBroker;
+  protected readonly topic: string;
 
-  constructor(
-    protected readonly broker: FakeBroker,
-    protected readonly topic: string,
-  ) {}
+  constructor(broker: FakeBroker, topic: string) {
+    this.broker = broker;
+    this.topic = topic;
+  }
 
   /** The device reports these values over the air. */
   report(values: Readonly<Record<string, unknown>>): void {
@@ -59,13 +61,11 @@ export class TimedZigbeePlug extends ZigbeeDevice {
   /** Without Zigbee2MQTT and the broker, nothing reaches the plug, and nobody hears it. */
   isCutOff = false;
   private cancelCountdown = () => {};
+  private readonly timers: Timers;
 
-  constructor(
-    broker: FakeBroker,
-    topic: string,
-    private readonly timers: Timers,
-  ) {
+  constructor(broker: FakeBroker, topic: string, timers: Timers) {
     super(broker, topic);
+    this.timers = timers;
     broker.onPublish = (to, text) => {
       if (this.isCutOff || !to.startsWith(topic)) return;
 

@@ -7,7 +7,6 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { mountsMissing } from "../../mesh/store/store-own-mounts.ts";
 import { fakeTimeMissing } from "../../support/lan.ts";
-import { WITH_TSX } from "../../support/repository.ts";
 import { FAULT_KINDS, type FaultKind } from "./plan.ts";
 import { asText, summary } from "./report.ts";
 import { Chaos, type RoundReport, Violation } from "./run.ts";
@@ -59,7 +58,7 @@ function isolated(): void {
   const missing = mountsMissing("nft", "fsfreeze", "mkfs.ext4", "ip") || fakeTimeMissing();
   if (missing !== false) quit(`The chaos test ${missing}`);
   const own = ["--mount", "--propagation", "private", "--pid", "--fork", "--kill-child"];
-  const args = [...own, "--mount-proc", process.execPath, WITH_TSX, ...process.argv.slice(1)];
+  const args = [...own, "--mount-proc", process.execPath, ...process.argv.slice(1)];
   const folder = mkdtempSync(join(tmpdir(), "watercooler-chaos-"));
   const env = { ...process.env, TMPDIR: folder, [INSIDE]: tmpdir() };
   const seeded = ["--seed", values.seed];

@@ -3,7 +3,6 @@ import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } 
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { randomInt, SeededRandom } from "#base/random";
-import { WITH_TSX } from "../../support/repository.ts";
 import type { Dots } from "./dots.ts";
 import type { Pi } from "./pi.ts";
 import { type Fault, type FaultKind, versionSignals } from "./plan.ts";
@@ -91,7 +90,7 @@ const starters: Readonly<Record<FaultKind, Starter>> = {
       office.secretFile,
       String(Math.floor(choice * 2 ** 31)),
     ];
-    const command = ["netns", "exec", host.name, process.execPath, WITH_TSX, ...words];
+    const command = ["netns", "exec", host.name, process.execPath, ...words];
     const child = spawn("ip", command, { stdio: ["ignore", "ignore", "inherit"] });
     return { end: () => ended(child) };
   },

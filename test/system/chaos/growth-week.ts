@@ -31,8 +31,11 @@ const [, , days = "7", count = "3"] = process.argv;
 
 /** Also writes every commit to a real file. */
 class MirroredStore extends MemoryStore {
-  constructor(private readonly mirror: Store) {
+  private readonly mirror: Store;
+
+  constructor(mirror: Store) {
     super();
+    this.mirror = mirror;
   }
 
   override commit(batch: Batch, durability: Durability) {

@@ -3,7 +3,6 @@
 import { fork } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import { WITH_TSX } from "../../support/repository.ts";
 import { growReal } from "./growth-real.ts";
 import { slope } from "./slope.ts";
 
@@ -30,7 +29,7 @@ const { values } = parseArgs({
 
 function week(): Promise<readonly WeekPoll[]> {
   const polls: WeekPoll[] = [];
-  const child = fork(WEEK, [values.days, values.hosts], { execArgv: [WITH_TSX, "--expose-gc"] });
+  const child = fork(WEEK, [values.days, values.hosts], { execArgv: ["--expose-gc"] });
   child.on("message", (poll: WeekPoll) => {
     polls.push(poll);
     console.error(

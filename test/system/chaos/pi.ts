@@ -3,7 +3,6 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "nod
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { fakeTimeLibrary, type Host } from "../../support/lan.ts";
-import { WITH_TSX } from "../../support/repository.ts";
 import { fill, mountTmpfs } from "../../support/small-disks.ts";
 import type { Question, Reply } from "./agent.ts";
 
@@ -32,12 +31,10 @@ export class Pi {
   private asked = 0;
   private readonly waiting = new Map<number, (reply: Reply) => void>();
   private frozen = false;
+  readonly host: Host;
 
-  constructor(
-    readonly host: Host,
-    folder: string,
-    options: PiOptions,
-  ) {
+  constructor(host: Host, folder: string, options: PiOptions) {
+    this.host = host;
     this.data = join(folder, `data-${host.number}`);
     this.disk = this.data;
     this.wallFile = join(folder, `wall-${host.number}`);
@@ -65,7 +62,7 @@ export class Pi {
   }
 
   startAgent(): void {
-    const command = ["netns", "exec", this.host.name, process.execPath, WITH_TSX, AGENT];
+    const command = ["netns", "exec", this.host.name, process.execPath, AGENT];
     const agent = spawn("ip", command, { stdio: ["ignore", "inherit", "inherit", "ipc"] });
     agent.on("message", (reply: Reply) => {
       this.waiting.get(reply.id)?.(reply);

@@ -67,8 +67,10 @@ export class Chaos {
   /** Nodes whose card was damaged in any round. They may find the damage much later. */
   private readonly damaged = new Set<number>();
   private fresh = 0;
+  private readonly plan: ChaosPlan;
 
-  constructor(private readonly plan: ChaosPlan) {
+  constructor(plan: ChaosPlan) {
+    this.plan = plan;
     mountTmpfs("/run/netns", "1m");
     mountTmpfs("/dev/shm", "16m");
     // The last host is the extra one, for a cloned card or an attacker.

@@ -9,7 +9,6 @@ import { parseArgs } from "node:util";
 import { randomInt, SeededRandom } from "#base/random";
 import type { Cut } from "../../mesh/store/store-cut-card.ts";
 import { inOwnMounts, mountsMissing } from "../../mesh/store/store-own-mounts.ts";
-import { WITH_TSX } from "../../support/repository.ts";
 import type { Line } from "./torture-lines.ts";
 import { TortureRecord } from "./torture-record.ts";
 
@@ -35,7 +34,7 @@ const random = new SeededRandom(Number(values.seed));
 
 /** Starts a writer and kills it at a random time. Returns its output. */
 async function killedWriter(path: string, first: number): Promise<readonly Line[]> {
-  const child = spawn(process.execPath, [WITH_TSX, WRITER, path, String(first)], {
+  const child = spawn(process.execPath, [WRITER, path, String(first)], {
     stdio: ["ignore", "pipe", "pipe"],
   });
   let out = "";

@@ -47,12 +47,13 @@ export interface FuzzFigures {
 
 /** A parser failed. The message has the command that repeats it. */
 export class FuzzFailure extends Error {
-  constructor(
-    readonly what: string,
-    replay: string,
-    readonly input: Uint8Array,
-  ) {
+  readonly what: string;
+  readonly input: Uint8Array;
+
+  constructor(what: string, replay: string, input: Uint8Array) {
     super(`${what}\nTo repeat it: ${replay}\ninput: ${shown(input)}`);
+    this.what = what;
+    this.input = input;
   }
 }
 

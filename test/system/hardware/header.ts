@@ -21,10 +21,13 @@ export const HUMIDITY = { h1: 75, h2: 370, h3: 0, h4: 319, h5: 50, h6: 30 } as c
 
 /** Controls the pins and the sensor of the virtual Pi. */
 export class Header {
-  private constructor(
-    private readonly pi: Machine,
-    private readonly lines: string,
-  ) {}
+  private readonly pi: Machine;
+  private readonly lines: string;
+
+  private constructor(pi: Machine, lines: string) {
+    this.pi = pi;
+    this.lines = lines;
+  }
 
   static async of(pi: Machine): Promise<Header> {
     const find = "dirname /sys/devices/platform/gpio-sim.0/gpiochip*/sim_gpio0";

@@ -19,11 +19,13 @@ export class HostNode {
   private process: BoundProcess | undefined;
   private readonly office = new RealOffice();
   private readonly root: Root;
+  private readonly folder: string;
 
   private constructor(
-    private readonly folder: string,
+    folder: string,
     ports: { readonly api: number; readonly mesh: number; readonly peer: number },
   ) {
+    this.folder = folder;
     this.url = `http://127.0.0.1:${ports.api}`;
     const config = {
       node: { name: "desk", room: "desk" },

@@ -91,12 +91,10 @@ export class Machine {
   private readonly waiting = new Map<number, (outcome: Outcome) => void>();
   private ready = () => {};
   private orders = 0;
+  private readonly files: MachineFiles;
 
-  private constructor(
-    private readonly files: MachineFiles,
-    accelerator: Accelerator,
-    ports: Ports,
-  ) {
+  private constructor(files: MachineFiles, accelerator: Accelerator, ports: Ports) {
+    this.files = files;
     this.accelerator = accelerator;
     this.ports = ports;
     this.servers = [

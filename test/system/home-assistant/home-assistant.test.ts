@@ -44,13 +44,22 @@ const UNRELATED_WARNINGS = [
 class Site {
   /** The kitchen's name. */
   room = "Küche 2. OG";
+  readonly assistant: HomeAssistant;
+  readonly broker: Mosquitto;
+  readonly office: RealOffice;
+  readonly kitchen: NodeProcess;
 
   constructor(
-    readonly assistant: HomeAssistant,
-    readonly broker: Mosquitto,
-    readonly office: RealOffice,
-    readonly kitchen: NodeProcess,
-  ) {}
+    assistant: HomeAssistant,
+    broker: Mosquitto,
+    office: RealOffice,
+    kitchen: NodeProcess,
+  ) {
+    this.assistant = assistant;
+    this.broker = broker;
+    this.office = office;
+    this.kitchen = kitchen;
+  }
 
   /** Waits until an entity of the kitchen has this state and these attributes. */
   async shows(name: string, wanted: Record<string, unknown>): Promise<void> {

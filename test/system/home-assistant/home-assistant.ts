@@ -19,11 +19,13 @@ export class HomeAssistant {
   readonly folder = mkdtempSync(join(tmpdir(), "watercooler-home-assistant-"));
   private child: ChildProcess | undefined;
   private token: string | undefined;
+  private readonly python: string;
+  readonly url: string;
 
-  private constructor(
-    private readonly python: string,
-    readonly url: string,
-  ) {}
+  private constructor(python: string, url: string) {
+    this.python = python;
+    this.url = url;
+  }
 
   /** `python` has Home Assistant. Call `start`, and `remove` at the end. */
   static async prepare(python: string): Promise<HomeAssistant> {

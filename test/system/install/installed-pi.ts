@@ -26,10 +26,13 @@ export type UnitState = Readonly<Record<(typeof REVISION_KEYS)[number], string>>
 
 /** A virtual Pi with a permanent disk, to install the package on. */
 export class InstalledPi {
-  private constructor(
-    private readonly files: MachineFiles,
-    private machine: Machine,
-  ) {}
+  private readonly files: MachineFiles;
+  private machine: Machine;
+
+  private constructor(files: MachineFiles, machine: Machine) {
+    this.files = files;
+    this.machine = machine;
+  }
 
   static async boot(files: MachineFiles): Promise<InstalledPi> {
     return new InstalledPi(files, await Machine.boot(files));

@@ -22,8 +22,11 @@ export class Surroundings {
     this.messages.push(await json(request));
     response.end();
   });
+  private readonly firstPort: number;
 
-  private constructor(private readonly firstPort: number) {}
+  private constructor(firstPort: number) {
+    this.firstPort = firstPort;
+  }
 
   /** Listens on `firstPort` and on the ports that follow it, as soon as they are free. */
   static async start(firstPort: number): Promise<Surroundings> {

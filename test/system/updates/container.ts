@@ -85,8 +85,10 @@ export class Container {
   private readonly root = join(this.folder, "root");
   private nspawn: ChildProcess | undefined;
   private console = "";
+  readonly name: string;
 
-  private constructor(readonly name: string) {
+  private constructor(name: string) {
+    this.name = name;
     lastHost += 1;
     this.address = `${SUBNET}.${lastHost}`;
   }

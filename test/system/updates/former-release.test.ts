@@ -47,8 +47,11 @@ class OfficeData {
   private secret = "";
   private readonly readings: number[] = [];
   private expected: unknown;
+  private readonly olivia: Administrator;
 
-  constructor(private readonly olivia: Administrator) {}
+  constructor(olivia: Administrator) {
+    this.olivia = olivia;
+  }
 
   async setUp(pi: Container): Promise<void> {
     await this.command(pi, "devices add push --name Box --room lab");

@@ -60,11 +60,11 @@ export async function encryptedTo(pi: Container): Promise<Transport> {
 
 /** An administrator who is signed in, and sends the same requests as the dashboard. */
 export class Administrator extends TokenHolder {
-  private constructor(
-    token: string,
-    private readonly transport: Transport,
-  ) {
+  private readonly transport: Transport;
+
+  private constructor(token: string, transport: Transport) {
     super(token);
+    this.transport = transport;
   }
 
   /** Sets up the office that this Pi has just created, with the link that root can read. */

@@ -93,8 +93,10 @@ export class Releases {
       response.writeHead(404, { "content-length": 0 }).end();
     }
   });
+  private readonly site: ReleaseSite;
 
-  private constructor(private readonly site: ReleaseSite) {
+  private constructor(site: ReleaseSite) {
+    this.site = site;
     this.tree = mkdtempSync(join(site.work, "releases-"));
     this.folder = join(this.tree, "dist/release");
   }

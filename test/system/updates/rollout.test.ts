@@ -38,11 +38,13 @@ class HeatedRoom {
   /** How long the heater took to follow each change of the temperature. */
   readonly followedMs: number[] = [];
   private degC = DEGC.warm;
+  private readonly olivia: Administrator;
+  private readonly measuring: Container;
 
-  constructor(
-    private readonly olivia: Administrator,
-    private readonly measuring: Container,
-  ) {}
+  constructor(olivia: Administrator, measuring: Container) {
+    this.olivia = olivia;
+    this.measuring = measuring;
+  }
 
   async setUp(switching: Container, address: string): Promise<void> {
     const room = "lab";

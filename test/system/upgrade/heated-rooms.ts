@@ -34,11 +34,13 @@ const START_MS_MAX = 3 * MINUTE_MS;
 export class HeatedRooms {
   private readonly plugs = new Map<Room, FakePlug>();
   private readonly mayHeat = new Set<Room>(["heated"]);
+  private readonly nodes: readonly NodeProcess[];
+  private readonly zigbee: MqttClient;
 
-  private constructor(
-    private readonly nodes: readonly NodeProcess[],
-    private readonly zigbee: MqttClient,
-  ) {}
+  private constructor(nodes: readonly NodeProcess[], zigbee: MqttClient) {
+    this.nodes = nodes;
+    this.zigbee = zigbee;
+  }
 
   /** Equips the rooms, and waits until "heated" is heating. The caller may replace `nodes`' items. */
   static async start(t: TestContext, nodes: readonly NodeProcess[]): Promise<HeatedRooms> {

@@ -51,8 +51,10 @@ export class Building {
   /** The messages in the alert channel. */
   readonly messages: string[] = [];
   private lastMs: number;
+  private readonly context: TestContext;
 
-  constructor(private readonly context: TestContext) {
+  constructor(context: TestContext) {
+    this.context = context;
     this.lastMs = MONDAY_MS - 10 * MINUTE_MS;
     this.time = new WeekTime(context, this.lastMs);
     this.time.onStep = () => this.step();

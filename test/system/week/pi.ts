@@ -54,13 +54,21 @@ export class Pi {
   readonly data: string;
   private node: RunningNode | undefined;
   private isPowered = false;
+  private readonly site: Site;
+  readonly name: string;
+  readonly room: string;
+  private readonly ports: { readonly mesh: number; readonly api: number };
 
   constructor(
-    private readonly site: Site,
-    readonly name: string,
-    readonly room: string,
-    private readonly ports: { readonly mesh: number; readonly api: number },
+    site: Site,
+    name: string,
+    room: string,
+    ports: { readonly mesh: number; readonly api: number },
   ) {
+    this.site = site;
+    this.name = name;
+    this.room = room;
+    this.ports = ports;
     this.data = join(site.folder, name);
   }
 

@@ -11,11 +11,13 @@ import { ZONE } from "./time.ts";
 /** A person with a browser and a terminal. Her computer has the right time. */
 export class Reader {
   private shots = 0;
+  private readonly building: Building;
+  private readonly browser: Browser;
 
-  constructor(
-    private readonly building: Building,
-    private readonly browser: Browser,
-  ) {}
+  constructor(building: Building, browser: Browser) {
+    this.building = building;
+    this.browser = browser;
+  }
 
   /** Opens a view, such as "#/report". Close the page before hours are skipped. */
   async open(pi: Pi, view = ""): Promise<Page> {

@@ -48,11 +48,10 @@ export class WeekTime {
   private readonly timers = new Set<{ readonly dueMs: Millis; run(): void }>();
   private isFast = false;
   private isOver = false;
+  nowMs: Millis;
 
-  constructor(
-    context: TestContext,
-    public nowMs: Millis,
-  ) {
+  constructor(context: TestContext, nowMs: Millis) {
+    this.nowMs = nowMs;
     // The mocks of node:test would remember millions of calls.
     const real = { set: systemTimers.set, now: Date.now, head: ServerResponse.prototype.writeHead };
     systemTimers.set = (afterMs, run) => {

@@ -43,12 +43,15 @@ class Site {
    * correction while the room is near 19 °C.
    */
   private measuredValue = 1_880;
+  readonly office: RealOffice;
+  readonly broker: GuideBroker;
+  readonly zigbee: Zigbee2mqtt;
 
-  constructor(
-    readonly office: RealOffice,
-    readonly broker: GuideBroker,
-    readonly zigbee: Zigbee2mqtt,
-  ) {}
+  constructor(office: RealOffice, broker: GuideBroker, zigbee: Zigbee2mqtt) {
+    this.office = office;
+    this.broker = broker;
+    this.zigbee = zigbee;
+  }
 
   get pi() {
     return this.office.nodes.find(({ isRunning }) => isRunning) ?? assert.fail("no Pi runs");

@@ -23,12 +23,11 @@ export class Zigbee2mqtt {
   private readonly data = mkdtempSync(join(tmpdir(), "watercooler-zigbee2mqtt-"));
   private readonly messages: StickMessage[] = [];
   private child: ChildProcess | undefined;
+  private readonly installed: string;
 
   /** `replacements` change the guide's configuration. */
-  constructor(
-    private readonly installed: string,
-    replacements: Readonly<Record<string, string>> = {},
-  ) {
+  constructor(installed: string, replacements: Readonly<Record<string, string>> = {}) {
+    this.installed = installed;
     const devices = NAMES.map((name, at) => [
       `0x00124b000000000${at + 1}`,
       { friendly_name: name },

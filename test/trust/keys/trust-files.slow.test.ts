@@ -7,7 +7,7 @@ import { promisify } from "node:util";
 import { loadOrMintCertificate } from "#trust/keys/certificate";
 import type { Identity } from "#trust/keys/identity";
 import { makeFolder } from "#trust/keys/make-folder";
-import { inRepository, WITH_TSX } from "../../support/repository.ts";
+import { inRepository } from "../../support/repository.ts";
 import { folder, identityIn } from "./key-folder.ts";
 
 const MINT = inRepository("dist/app/mint-certificate.js");
@@ -24,7 +24,7 @@ test("processes that first start at the same time end up with the same identity"
 
   // A process starts within a second. A late one reads the existing key, which is correct too.
   const startMs = String(Date.now() + 1_000);
-  const args = [WITH_TSX, "--input-type=module", "-e", source, dir, startMs];
+  const args = ["--input-type=module", "-e", source, dir, startMs];
   const runs = await Promise.all(
     Array.from({ length: STARTERS }, () => promisify(execFile)(process.execPath, args)),
   );

@@ -26,8 +26,10 @@ class PersistentMember {
   private readonly firstEntry: Entry;
   private seq = 1;
   private timer: NodeJS.Timeout | undefined;
+  private readonly ports: readonly number[];
 
-  constructor(private readonly ports: readonly number[]) {
+  constructor(ports: readonly number[]) {
+    this.ports = ports;
     const { credential } = this.member;
     const from = { inReplyTo: 0, moved: 0, merged: [] };
     const value = encodeIncarnationStart({ base: 1, ...from, credential, boot: "member" });

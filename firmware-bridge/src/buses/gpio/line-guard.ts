@@ -42,12 +42,13 @@ export class LineGuard {
   private readonly ended: Promise<void>;
   private errorOutput = "";
   private resolveAnswer: () => void = () => {};
+  private readonly child: ChildProcess;
+  private readonly copy: string | undefined;
 
   /** `copy` is the path of the script's copy, if systemd runs this process. */
-  constructor(
-    private readonly child: ChildProcess,
-    private readonly copy?: string,
-  ) {
+  constructor(child: ChildProcess, copy?: string) {
+    this.child = child;
+    this.copy = copy;
     child.stderr?.setEncoding("utf8").on("data", (text: string) => {
       this.errorOutput = (this.errorOutput + text).slice(0, ERROR_CHARS_MAX);
     });

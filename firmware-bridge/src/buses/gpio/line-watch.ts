@@ -46,12 +46,14 @@ export class LineWatch {
   private cancelTimer: (() => void) | undefined;
   private retries = 0;
   private readonly healthWatch: HealthWatch;
+  private readonly request: LineRequest;
+  private readonly deps: LineDeps;
+  private readonly listener: LineListener;
 
-  constructor(
-    private readonly request: LineRequest,
-    private readonly deps: LineDeps,
-    private readonly listener: LineListener,
-  ) {
+  constructor(request: LineRequest, deps: LineDeps, listener: LineListener) {
+    this.request = request;
+    this.deps = deps;
+    this.listener = listener;
     this.healthWatch = new HealthWatch(listener.name, PORT_PATIENCE_MS, deps);
   }
 

@@ -24,11 +24,13 @@ const openPackage: Open = (number) =>
 /** Opens `/dev/i2c-NUMBER` on first use, and again after an error. */
 export class LinuxI2cBus implements I2cBus {
   private opened: Promise<PromisifiedBus> | undefined;
+  private readonly number: number;
+  private readonly openBus: Open;
 
-  constructor(
-    private readonly number: number,
-    private readonly openBus: Open = openPackage,
-  ) {}
+  constructor(number: number, openBus: Open = openPackage) {
+    this.number = number;
+    this.openBus = openBus;
+  }
 
   /**
    * Loads the package in advance, which can take seconds on a busy Pi. A custom `openBus` doesn't

@@ -38,11 +38,14 @@ export function hexOf(value: number): string {
 
 /** A failed I2C call. Code should check `reason`, and the message tells the user what to do. */
 export class I2cError extends DiagnosisError {
+  readonly reason: "permission" | "no bus" | "no answer" | "in use" | "timeout" | "other";
+
   constructor(
-    readonly reason: "permission" | "no bus" | "no answer" | "in use" | "timeout" | "other",
+    reason: "permission" | "no bus" | "no answer" | "in use" | "timeout" | "other",
     diagnosis: Diagnosis,
   ) {
     super(diagnosis);
+    this.reason = reason;
   }
 }
 

@@ -35,8 +35,11 @@ export interface I2cQueueOptions {
 export class I2cQueue implements I2cBus {
   private lastTransaction: Promise<unknown> = Promise.resolve();
   private waiting = 0;
+  private readonly options: I2cQueueOptions;
 
-  constructor(private readonly options: I2cQueueOptions) {}
+  constructor(options: I2cQueueOptions) {
+    this.options = options;
+  }
 
   probe(address: number): Promise<void> {
     return this.enqueue(address, (wire) => wire.probe(address));

@@ -29,12 +29,15 @@ const WORD_BYTES = 3;
 /** Sends commands to one chip. `commandMs` is how long the chip needs for an ordinary command. */
 export class SensirionChip {
   private isClosed = false;
+  private readonly address: number;
+  private readonly access: I2cAccess;
+  private readonly commandMs: Millis;
 
-  constructor(
-    private readonly address: number,
-    private readonly access: I2cAccess,
-    private readonly commandMs: Millis,
-  ) {}
+  constructor(address: number, access: I2cAccess, commandMs: Millis) {
+    this.address = address;
+    this.access = access;
+    this.commandMs = commandMs;
+  }
 
   /** Sends a command without an argument, and waits while the chip is busy with it. */
   send(command: number, busyMs = this.commandMs): Promise<void> {

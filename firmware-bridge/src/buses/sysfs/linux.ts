@@ -34,8 +34,11 @@ export interface LinuxFilesOptions {
 export class LinuxFiles implements SensorFiles {
   private readonly pendingReads = new Map<string, Promise<string>>();
   private readonly fileSlots = new BlockingBudget(FILES_COUNT_MAX);
+  private readonly options: LinuxFilesOptions;
 
-  constructor(private readonly options: LinuxFilesOptions) {}
+  constructor(options: LinuxFilesOptions) {
+    this.options = options;
+  }
 
   async list(folder: string): Promise<readonly string[]> {
     try {

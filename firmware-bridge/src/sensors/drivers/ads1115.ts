@@ -53,10 +53,16 @@ interface Ads1115Config extends I2cPlace {
 }
 
 export class Ads1115Driver implements PolledDriver {
+  private readonly config: Ads1115Config;
+  private readonly access: I2cAccess & { readonly clock: Pick<Clock, "monotonicMs"> };
+
   constructor(
-    private readonly config: Ads1115Config,
-    private readonly access: I2cAccess & { readonly clock: Pick<Clock, "monotonicMs"> },
-  ) {}
+    config: Ads1115Config,
+    access: I2cAccess & { readonly clock: Pick<Clock, "monotonicMs"> },
+  ) {
+    this.config = config;
+    this.access = access;
+  }
 
   /**
    * Recognises the chip by the defaults of its threshold registers (datasheet, 8.1.4). Thermometers

@@ -27,10 +27,13 @@ const BUSY = 0x80;
 const CALIBRATED = 0x08;
 
 export class Aht20Driver implements PolledDriver {
-  constructor(
-    private readonly place: I2cPlace,
-    private readonly access: I2cAccess,
-  ) {}
+  private readonly place: I2cPlace;
+  private readonly access: I2cAccess;
+
+  constructor(place: I2cPlace, access: I2cAccess) {
+    this.place = place;
+    this.access = access;
+  }
 
   /** The chip has no id, so we recognise it by a measurement that has a valid checksum. */
   static async identify(place: I2cPlace, access: I2cAccess): Promise<IdentifiedChip | undefined> {

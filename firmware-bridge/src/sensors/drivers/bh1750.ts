@@ -31,10 +31,13 @@ const BAROMETER = { address: 0x5c, register: 0x0f, ids: [0xb1, 0xb3, 0xb4, 0xbb,
 const LONG_READ_BYTES = 0x90;
 
 export class Bh1750Driver implements PolledDriver {
-  constructor(
-    private readonly place: I2cPlace,
-    private readonly access: I2cAccess,
-  ) {}
+  private readonly place: I2cPlace;
+  private readonly access: I2cAccess;
+
+  constructor(place: I2cPlace, access: I2cAccess) {
+    this.place = place;
+    this.access = access;
+  }
 
   /**
    * Guesses whether the chip at 0x23 or 0x5c is a BH1750. It has no id, so all we can do is rule

@@ -66,10 +66,13 @@ interface Bme280Config extends I2cPlace {
 }
 
 export class Bme280Driver implements PolledDriver {
-  constructor(
-    private readonly config: Bme280Config,
-    private readonly access: I2cAccess,
-  ) {}
+  private readonly config: Bme280Config;
+  private readonly access: I2cAccess;
+
+  constructor(config: Bme280Config, access: I2cAccess) {
+    this.config = config;
+    this.access = access;
+  }
 
   static async identify(
     { address }: I2cPlace,

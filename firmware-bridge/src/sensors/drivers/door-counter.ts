@@ -26,11 +26,12 @@ export class DoorCounterDriver implements Sensor {
   private passageListener: ((passage: Passage) => void) | undefined;
   private cancelInterval: (() => void) | undefined;
   private count = 0;
+  private readonly config: DoorCounterConfig;
+  private readonly deps: LineDeps;
 
-  constructor(
-    private readonly config: DoorCounterConfig,
-    private readonly deps: LineDeps,
-  ) {
+  constructor(config: DoorCounterConfig, deps: LineDeps) {
+    this.config = config;
+    this.deps = deps;
     this.name = config.name;
     this.lines = [this.watch("outside", config.pinOutside), this.watch("inside", config.pinInside)];
   }

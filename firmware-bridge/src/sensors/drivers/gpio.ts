@@ -25,11 +25,12 @@ export class GpioDriver implements Sensor {
   private cancelDebounce: (() => void) | undefined;
   private cancelInterval: (() => void) | undefined;
   private last: number | undefined;
+  private readonly config: GpioConfig;
+  private readonly deps: LineDeps;
 
-  constructor(
-    private readonly config: GpioConfig,
-    private readonly deps: LineDeps,
-  ) {
+  constructor(config: GpioConfig, deps: LineDeps) {
+    this.config = config;
+    this.deps = deps;
     const { clock } = deps;
     this.name = config.name;
     this.debounce = createFilterChain([{ settle: config.debounceMs }]);

@@ -29,13 +29,22 @@ const NUMBERED = /^(?:iio:device|hwmon)\d+$/;
  */
 export class IioDriver implements PolledDriver {
   private faults: readonly MissingKind[] = [];
+  private readonly files: SensorFiles;
+  private readonly wanted: string | undefined;
+  private readonly air: Air | undefined;
+  private readonly lastingNames: LastingNames | undefined;
 
   constructor(
-    private readonly files: SensorFiles,
-    private readonly wanted: string | undefined,
-    private readonly air?: Air,
-    private readonly lastingNames?: LastingNames,
-  ) {}
+    files: SensorFiles,
+    wanted: string | undefined,
+    air?: Air,
+    lastingNames?: LastingNames,
+  ) {
+    this.files = files;
+    this.wanted = wanted;
+    this.air = air;
+    this.lastingNames = lastingNames;
+  }
 
   /** Returns the kinds of reading that failed in the last measurement, with the reasons. */
   missing(): readonly MissingKind[] {

@@ -54,11 +54,12 @@ export class Scd30Driver implements PolledDriver {
   private pressure = 0;
   /** Whether the last sample had a CO₂ value. `readSample` updates this. */
   private hasCo2 = true;
+  private readonly config: ScdConfig;
+  private readonly access: I2cAccess;
 
-  constructor(
-    private readonly config: ScdConfig,
-    private readonly access: I2cAccess,
-  ) {
+  constructor(config: ScdConfig, access: I2cAccess) {
+    this.config = config;
+    this.access = access;
     this.chip = new SensirionChip(config.address, access, COMMAND_MS);
   }
 

@@ -59,11 +59,12 @@ export class Scd4xDriver implements PolledDriver {
     () => this.setUp(),
     () => this.read(),
   );
+  private readonly config: ScdConfig;
+  private readonly access: I2cAccess;
 
-  constructor(
-    private readonly config: ScdConfig,
-    private readonly access: I2cAccess,
-  ) {
+  constructor(config: ScdConfig, access: I2cAccess) {
+    this.config = config;
+    this.access = access;
     this.chip = new SensirionChip(config.address, access, ANSWER_MS);
   }
 

@@ -113,11 +113,12 @@ abstract class SenDriver implements PolledDriver {
     () => this.setUp(),
     () => this.read(),
   );
+  private readonly config: SenConfig;
+  private readonly access: I2cAccess & { readonly clock: Clock };
 
-  constructor(
-    private readonly config: SenConfig,
-    private readonly access: I2cAccess & { readonly clock: Clock },
-  ) {
+  constructor(config: SenConfig, access: I2cAccess & { readonly clock: Clock }) {
+    this.config = config;
+    this.access = access;
     this.chip = new SensirionChip(config.address, access, COMMAND_MS);
   }
 

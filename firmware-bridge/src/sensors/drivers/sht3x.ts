@@ -25,11 +25,13 @@ const STOP_MS: Millis = 1;
 
 export class Sht3xDriver implements PolledDriver {
   private state: "unknown" | "idle" = "unknown";
+  private readonly place: I2cPlace;
+  private readonly access: I2cAccess;
 
-  constructor(
-    private readonly place: I2cPlace,
-    private readonly access: I2cAccess,
-  ) {}
+  constructor(place: I2cPlace, access: I2cAccess) {
+    this.place = place;
+    this.access = access;
+  }
 
   /** Recognises the chip during a bus scan, by its 16-bit status word with a valid checksum. */
   static async identify(place: I2cPlace, access: I2cAccess): Promise<IdentifiedChip | undefined> {

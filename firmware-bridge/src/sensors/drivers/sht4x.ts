@@ -19,10 +19,13 @@ const ANSWER_BYTES = 6;
 const READ_SERIAL_NUMBER = Uint8Array.of(0x89);
 
 export class Sht4xDriver implements PolledDriver {
-  constructor(
-    private readonly place: I2cPlace,
-    private readonly access: I2cAccess,
-  ) {}
+  private readonly place: I2cPlace;
+  private readonly access: I2cAccess;
+
+  constructor(place: I2cPlace, access: I2cAccess) {
+    this.place = place;
+    this.access = access;
+  }
 
   static async identify(place: I2cPlace, access: I2cAccess): Promise<IdentifiedChip | undefined> {
     const isKnown = await answersWithWord(place, READ_SERIAL_NUMBER, access);

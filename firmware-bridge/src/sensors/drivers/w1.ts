@@ -20,10 +20,13 @@ export async function w1Thermometers(files: SensorFiles): Promise<readonly strin
 
 /** `wanted` is the thermometer's id. It can be undefined if only one is connected. */
 export class W1Driver implements PolledDriver {
-  constructor(
-    private readonly files: SensorFiles,
-    private readonly wanted: string | undefined,
-  ) {}
+  private readonly files: SensorFiles;
+  private readonly wanted: string | undefined;
+
+  constructor(files: SensorFiles, wanted: string | undefined) {
+    this.files = files;
+    this.wanted = wanted;
+  }
 
   async measure(): Promise<readonly Measurement[]> {
     const id = this.wanted ?? (await this.findOnlyThermometer());

@@ -59,11 +59,12 @@ export class ColumnValues {
   private summaries: Summaries<NumberList> | undefined;
   private unit = "";
   private isBoolean: boolean;
+  private readonly name: string;
+  readonly meaning: Meaning;
 
-  constructor(
-    private readonly name: string,
-    readonly meaning: Meaning,
-  ) {
+  constructor(name: string, meaning: Meaning) {
+    this.name = name;
+    this.meaning = meaning;
     this.kind = meaning.kind;
     this.isBoolean = isBooleanKind(meaning.kind);
     this.skipped = new SkippedLineLog(name);

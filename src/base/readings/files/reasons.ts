@@ -29,16 +29,22 @@ export interface SkippedLines extends FileReason {
 
 /** A file that can't be understood at all. */
 export class UnreadableFile extends Error {
-  constructor(readonly reason: FileReason) {
+  readonly reason: FileReason;
+
+  constructor(reason: FileReason) {
     super(unreadableText(reason, "en"));
+    this.reason = reason;
   }
 }
 
 /** Collects the lines that were skipped in a file or a column. */
 export class SkippedLineLog {
   readonly groups: SkippedLines[] = [];
+  private readonly column: string | null;
 
-  constructor(private readonly column: string | null) {}
+  constructor(column: string | null) {
+    this.column = column;
+  }
 
   add(line: number, code: FileReasonCode, text = ""): void {
     let group = this.groups.find((existing) => existing.code === code);

@@ -67,13 +67,16 @@ export class Sheet {
   private readonly isExport: boolean;
   /** The exported room that each name belongs to. The names are written as keys. */
   private readonly roomsByName = new Map<string, string>();
+  readonly file: string;
+  readonly header: SheetHeader;
+  readonly times: TimeReader;
+  readonly corrections: Corrections;
 
-  constructor(
-    readonly file: string,
-    readonly header: SheetHeader,
-    readonly times: TimeReader,
-    readonly corrections: Corrections,
-  ) {
+  constructor(file: string, header: SheetHeader, times: TimeReader, corrections: Corrections) {
+    this.file = file;
+    this.header = header;
+    this.times = times;
+    this.corrections = corrections;
     const { headings, sample } = header;
     for (const [role, pattern] of Object.entries(ROLES)) {
       const column = headings.findIndex((heading) => pattern.test(heading));

@@ -137,16 +137,19 @@ export class TimeReader {
   private readonly offsets = new Map<number, Millis>();
   /** A reader for each zone that the file names, or null if the name is unknown. */
   private readonly namedZones = new Map<string, TimeReader | null>();
+  readonly order: DateOrder | undefined;
+  readonly zone: string;
+  private readonly headingZone;
 
   /**
    * If a timestamp has no zone, the reader uses the zone in the column's heading, then the zone in
    * the row, and finally the IANA `zone`.
    */
-  constructor(
-    readonly order: DateOrder | undefined,
-    readonly zone: string,
-    private readonly headingZone = "",
-  ) {}
+  constructor(order: DateOrder | undefined, zone: string, headingZone = "") {
+    this.order = order;
+    this.zone = zone;
+    this.headingZone = headingZone;
+  }
 
   /**
    * Parses a date and time, or a Unix timestamp in any unit from seconds to nanoseconds. Fractions

@@ -33,12 +33,14 @@ export class TableLoader {
    */
   period: { readonly from: string; readonly to: string } | undefined;
   private readonly showProgress: (text: string) => void;
+  private readonly cli: Cli;
+  private readonly database: Database;
+  private readonly selection: Selection;
 
-  constructor(
-    private readonly cli: Cli,
-    private readonly database: Database,
-    private readonly selection: Selection,
-  ) {
+  constructor(cli: Cli, database: Database, selection: Selection) {
+    this.cli = cli;
+    this.database = database;
+    this.selection = selection;
     this.showProgress = startProgress(cli);
   }
 

@@ -18,13 +18,16 @@ const ADVICE = "The unsent readings are saved in a file. An administrator can im
 
 export class Backlog {
   private path: string | undefined;
+  private readonly cli: Cli;
+  private readonly devices: readonly DeviceDocument[];
+  private readonly target: NodeApiOptions;
 
   /** `devices` give the rooms of readings that only name their sensor. */
-  constructor(
-    private readonly cli: Cli,
-    private readonly devices: readonly DeviceDocument[],
-    private readonly target: NodeApiOptions,
-  ) {}
+  constructor(cli: Cli, devices: readonly DeviceDocument[], target: NodeApiOptions) {
+    this.cli = cli;
+    this.devices = devices;
+    this.target = target;
+  }
 
   /** Appends readings to the file. It never throws, because current readings must still be sent. */
   save(readings: readonly SentReading[]): void {

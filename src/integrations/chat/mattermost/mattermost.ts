@@ -69,12 +69,11 @@ class Mattermost extends ChatBot {
   readonly name = "mattermost";
   private readonly channelIds = new Map<string, string>();
   private bot: User | undefined;
+  private readonly settings: MattermostSettings;
 
-  constructor(
-    private readonly settings: MattermostSettings,
-    context: IntegrationContext,
-  ) {
+  constructor(settings: MattermostSettings, context: IntegrationContext) {
     super(context);
+    this.settings = settings;
   }
 
   /**

@@ -73,12 +73,11 @@ class Slack extends ChatBot {
   private readonly dispatcher = createDispatcher();
   private readonly web: WebClient;
   private bot: { readonly team: string; readonly user: string } | undefined;
+  private readonly settings: SlackSettings;
 
-  constructor(
-    private readonly settings: SlackSettings,
-    context: IntegrationContext,
-  ) {
+  constructor(settings: SlackSettings, context: IntegrationContext) {
     super(context);
+    this.settings = settings;
     this.web = new WebClient(settings.bot_token, this.options());
   }
 

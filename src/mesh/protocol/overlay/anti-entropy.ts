@@ -97,13 +97,16 @@ export class AntiEntropy {
   private readonly answerCounts = new Map<NodeId, number>();
   /** The first vector that a peer sent, until this node has all of its entries. */
   private firstVector: Vector | "reached" | undefined;
+  private readonly self: NodeId;
+  private readonly replica: Replica;
+  private readonly parameters: OverlayParameters;
+  private readonly random: Random;
 
-  constructor(
-    private readonly self: NodeId,
-    private readonly replica: Replica,
-    private readonly parameters: OverlayParameters,
-    private readonly random: Random,
-  ) {
+  constructor(self: NodeId, replica: Replica, parameters: OverlayParameters, random: Random) {
+    this.self = self;
+    this.replica = replica;
+    this.parameters = parameters;
+    this.random = random;
     this.regularComparisonAtMs = jittered(random, parameters.syncMs, 0.5);
   }
 

@@ -109,8 +109,11 @@ export class EntryIntake {
   private costLeft = BATCH_COST_MAX;
   /** The entries to report to the listeners at the end of `process`. */
   private changed: Entry[] = [];
+  private readonly parts: IntakeParts;
 
-  constructor(private readonly parts: IntakeParts) {}
+  constructor(parts: IntakeParts) {
+    this.parts = parts;
+  }
 
   /** Returns 0 (wake up immediately) while entries are queued, and Infinity otherwise. */
   wakeAtMs(): Millis {

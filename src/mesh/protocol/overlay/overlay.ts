@@ -62,8 +62,10 @@ export class Overlay {
   private nowMs: Millis = 0;
   /** The new entries from the current batch of events. */
   private newEntries: Entry[] = [];
+  private readonly options: OverlayOptions;
 
-  constructor(private readonly options: OverlayOptions) {
+  constructor(options: OverlayOptions) {
+    this.options = options;
     const { self, addresses, replica, parameters, random } = options;
     const isUnheard = (id: NodeId) => replica.state(id) === undefined && !replica.isRetired(id);
     this.membership = new Hyparview(self, addresses, parameters, random, isUnheard);

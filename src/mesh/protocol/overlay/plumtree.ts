@@ -69,12 +69,14 @@ export class Plumtree {
   private nextPruneAllowedMs: Millis = 0;
   private lagMs: Millis = 0;
   private lagAtMs: Millis = 0;
+  private readonly parameters: OverlayParameters;
+  private readonly source: BroadcastSource;
+  private readonly random: Random;
 
-  constructor(
-    private readonly parameters: OverlayParameters,
-    private readonly source: BroadcastSource,
-    private readonly random: Random,
-  ) {
+  constructor(parameters: OverlayParameters, source: BroadcastSource, random: Random) {
+    this.parameters = parameters;
+    this.source = source;
+    this.random = random;
     this.lazyPushes = new LazyPushQueue(parameters);
   }
 
@@ -322,8 +324,11 @@ class LazyPushQueue {
   /** The time from which the tree counts as stable, and the long delay applies. */
   private settledAtMs: Millis = 0;
   private trialsLeft = 0;
+  private readonly parameters: OverlayParameters;
 
-  constructor(private readonly parameters: OverlayParameters) {}
+  constructor(parameters: OverlayParameters) {
+    this.parameters = parameters;
+  }
 
   /** Returns the monotonic time at which the next batch must be sent. */
   dueMs(): Millis {

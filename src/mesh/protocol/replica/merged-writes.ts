@@ -108,12 +108,11 @@ export const MERGED_RANGES_MAX = 32;
  */
 export class MergedWrites {
   private readonly incarnations = new Map<number, Intervals>();
+  private upTo: Dot;
 
   /** Creates a set that contains all writes up to `upTo`, plus the writes in `ranges`. */
-  constructor(
-    private upTo: Dot = NO_DOT,
-    ranges: readonly WriteRange[] = [],
-  ) {
+  constructor(upTo: Dot = NO_DOT, ranges: readonly WriteRange[] = []) {
+    this.upTo = upTo;
     for (const { incarnation, first, last } of ranges) this.add(incarnation, first, last);
   }
 

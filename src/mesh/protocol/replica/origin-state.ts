@@ -138,12 +138,14 @@ export class OriginState {
   private bytes = 0;
   private readonly bytesByTable = new Map<string, number>();
   private newestMs: Millis | undefined;
+  readonly origin: NodeId;
+  private readonly onChange: (key: string) => void;
 
   /** Calls `onChange` with each key whose current entry changes or is removed. */
-  constructor(
-    readonly origin: NodeId,
-    private readonly onChange: (key: string) => void,
-  ) {}
+  constructor(origin: NodeId, onChange: (key: string) => void) {
+    this.origin = origin;
+    this.onChange = onChange;
+  }
 
   /**
    * The monotonic time at which the newest current entry arrived, or -Infinity if there is none.

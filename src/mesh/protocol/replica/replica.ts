@@ -118,8 +118,11 @@ export class Replica {
   private readonly keyListeners = new KeyListeners();
   /** Tells the caches that the value of a key may have changed. */
   readonly notifyKey = (key: string) => this.keyListeners.notify(key);
+  readonly ports: ReplicaPorts;
 
-  constructor(readonly ports: ReplicaPorts) {}
+  constructor(ports: ReplicaPorts) {
+    this.ports = ports;
+  }
 
   /**
    * Calls `listener` when the current entry for a watched key changes or is removed, for any

@@ -95,11 +95,12 @@ export class EntryWriter {
    * if some of the clone's entries arrive late.
    */
   private readonly isRestartAfterClone: boolean;
+  private readonly replica: Replica;
+  private readonly options: WriterOptions;
 
-  constructor(
-    private readonly replica: Replica,
-    private readonly options: WriterOptions,
-  ) {
+  constructor(replica: Replica, options: WriterOptions) {
+    this.replica = replica;
+    this.options = options;
     this.isRestartAfterClone = replica.incarnationStart(options.self)?.clone === 1;
   }
 

@@ -39,8 +39,11 @@ export class FailedSignIns implements Service {
   /** The summaries whose events are out of date, starting with the one that has waited longest. */
   private readonly unsaved = new Set<Summary>();
   private readonly writes = new TokenBucket(WRITES_PER_SECOND, WRITES_BURST);
+  private readonly context: FeatureContext;
 
-  constructor(private readonly context: FeatureContext) {}
+  constructor(context: FeatureContext) {
+    this.context = context;
+  }
 
   start(): void {
     this.context.mesh.every(MINUTE_MS, () => this.saveWithinLimit());

@@ -31,11 +31,17 @@ type Figures = Readonly<Record<string, string | undefined>>;
 export type AuditEventName = keyof Catalogues["audit-events"];
 
 export class Wording {
+  readonly reader: ChangeReader;
+  /** Returns an administrator's name, if the audit log contains it. */
+  readonly administrator: (id: string) => string | undefined;
+
   constructor(
-    readonly reader: ChangeReader,
-    /** Returns an administrator's name, if the audit log contains it. */
-    readonly administrator: (id: string) => string | undefined = () => undefined,
-  ) {}
+    reader: ChangeReader,
+    administrator: (id: string) => string | undefined = () => undefined,
+  ) {
+    this.reader = reader;
+    this.administrator = administrator;
+  }
 
   /**
    * Translates a phrase and fills in its figures. It prefers a more detailed variant of the phrase,

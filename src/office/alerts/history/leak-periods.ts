@@ -21,15 +21,17 @@ export interface LeakPeriod {
 export class LeakPeriods {
   /** For each sensor that is wet, when its leak began, and which Pi received that reading. */
   private readonly leaks = new Map<string, { readonly startMs: Millis; readonly origin: NodeId }>();
+  private readonly context: FeatureContext;
+  private readonly onEnded: (dry: StoredReading, period: LeakPeriod) => void;
 
   /**
    * `onEnded` is called if this Pi received a leak's "wet" or its "dry". Other Pis may never see
    * some of a backlog's readings, because each one replaces the one before.
    */
-  constructor(
-    private readonly context: FeatureContext,
-    private readonly onEnded: (dry: StoredReading, period: LeakPeriod) => void,
-  ) {}
+  constructor(context: FeatureContext, onEnded: (dry: StoredReading, period: LeakPeriod) => void) {
+    this.context = context;
+    this.onEnded = onEnded;
+  }
 
   start(): void {
     const { mesh, replica, self } = this.context;

@@ -58,13 +58,15 @@ export class AlertRecorder {
   private readonly startedMs: Millis;
   /** The episodes when this Pi last deleted the rows that are no longer needed. */
   private episodesAtLastPrune: unknown;
+  private readonly context: FeatureContext;
+  private readonly leaks: LeakPeriods;
+  private readonly isOver: (alert: Problem) => boolean;
 
   /** `isOver` says whether an alert that isn't listed has ended, rather than being hidden. */
-  constructor(
-    private readonly context: FeatureContext,
-    private readonly leaks: LeakPeriods,
-    private readonly isOver: (alert: Problem) => boolean,
-  ) {
+  constructor(context: FeatureContext, leaks: LeakPeriods, isOver: (alert: Problem) => boolean) {
+    this.context = context;
+    this.leaks = leaks;
+    this.isOver = isOver;
     this.startedMs = context.clock.monotonicMs();
   }
 

@@ -80,12 +80,14 @@ export class RuleWatch {
   private dueMs: Millis = Infinity;
   /** The timer for the next call of `onCrossing`. `atMs` is Infinity while none is set. */
   private wake: { readonly atMs: Millis; readonly cancel?: () => void } = { atMs: Infinity };
+  private readonly context: FeatureContext;
+  private readonly onCrossing: () => void;
 
   /** `onCrossing` is called when a reading, or the passing of time, may have changed an alert. */
-  constructor(
-    private readonly context: FeatureContext,
-    private readonly onCrossing: () => void,
-  ) {}
+  constructor(context: FeatureContext, onCrossing: () => void) {
+    this.context = context;
+    this.onCrossing = onCrossing;
+  }
 
   start(): void {
     this.followChanges();

@@ -52,16 +52,16 @@ export interface Parsed {
 export class Parser {
   private readonly names: Names;
   private readonly languages: readonly Language[];
+  private readonly view: AskView;
+  private readonly degrees: Degrees;
 
   /**
    * `preferredLanguage` is used if a question such as "temp lab" fits several languages, and
    * `degrees` if a limit such as "above 75" has no unit.
    */
-  constructor(
-    private readonly view: AskView,
-    preferredLanguage: string | undefined,
-    private readonly degrees: Degrees = "C",
-  ) {
+  constructor(view: AskView, preferredLanguage: string | undefined, degrees: Degrees = "C") {
+    this.view = view;
+    this.degrees = degrees;
     this.names = new Names(view);
     this.languages = [
       ...LANGUAGES.filter(({ name }) => name === preferredLanguage),

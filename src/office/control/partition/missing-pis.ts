@@ -72,8 +72,11 @@ export class MissingPis {
   private lostPis = { count: 0, grownMs: Number.NEGATIVE_INFINITY };
   /** The number of removals, and the time by which the last removed Pi has completed a failover. */
   private removals: { readonly count: number; readonly settledMs: Millis } | undefined;
+  private readonly context: FeatureContext;
 
-  constructor(private readonly context: FeatureContext) {}
+  constructor(context: FeatureContext) {
+    this.context = context;
+  }
 
   /**
    * The remaining time after a freeze in which we can't tell whether our connections still work.

@@ -26,13 +26,20 @@ export class ReleaseAttempt {
   /** When each command was sent without an error, on the monotonic clock. */
   private readonly sentMs: Millis[] = [];
   private hasTriedCommand = false;
+  private readonly ports: Pick<FeatureContext, "clock" | "timers">;
+  private readonly driver: ActuatorDriver | ValveDriver;
+  private readonly isWanted: () => boolean;
 
   /** `isWanted` is asked before each call, because a device may start to use the hardware again. */
   constructor(
-    private readonly ports: Pick<FeatureContext, "clock" | "timers">,
-    private readonly driver: ActuatorDriver | ValveDriver,
-    private readonly isWanted: () => boolean,
-  ) {}
+    ports: Pick<FeatureContext, "clock" | "timers">,
+    driver: ActuatorDriver | ValveDriver,
+    isWanted: () => boolean,
+  ) {
+    this.ports = ports;
+    this.driver = driver;
+    this.isWanted = isWanted;
+  }
 
   /** Reads the device, and sends the commands that are due. Never rejects. */
   async step(goal: Goal): Promise<Outcome> {

@@ -34,13 +34,15 @@ export class ReleaseRecorder {
   /** The MAC address that the plug has reported. */
   private mac: string | undefined;
   private key: string | undefined;
+  private readonly context: FeatureContext;
+  private device: ActuatorDevice;
+  private readonly config: ActuatorConfig;
 
   /** @param config - The settings with which the driver was opened, including the password. */
-  constructor(
-    private readonly context: FeatureContext,
-    private device: ActuatorDevice,
-    private readonly config: ActuatorConfig,
-  ) {
+  constructor(context: FeatureContext, device: ActuatorDevice, config: ActuatorConfig) {
+    this.context = context;
+    this.device = device;
+    this.config = config;
     this.mac = "mac" in config ? undefined : findMac(context.replica, device);
     this.key = keyOf(context, device, this.mac);
   }

@@ -46,8 +46,11 @@ export class Releases {
   private readonly tasks = new Map<string, Task>();
   /** When this Pi first saw each address at which no plug has answered yet. */
   private unansweredSinceMs = new Map<string, Millis>();
+  private readonly context: FeatureContext;
 
-  constructor(private readonly context: FeatureContext) {}
+  constructor(context: FeatureContext) {
+    this.context = context;
+  }
 
   /** Whether `poll` should be called every second, rather than every few seconds. */
   get isUrgent(): boolean {

@@ -50,12 +50,14 @@ export function listChanges(replica: Replica, series: SeriesName): readonly Seri
 export class ChangeLog {
   /** The page that this run of the process is filling. */
   private page = 0;
+  private readonly context: FeatureContext;
+  /** Returns the time before which the retention has deleted all of this Pi's readings. */
+  private readonly keptFromMs: () => Millis;
 
-  constructor(
-    private readonly context: FeatureContext,
-    /** Returns the time before which the retention has deleted all of this Pi's readings. */
-    private readonly keptFromMs: () => Millis,
-  ) {}
+  constructor(context: FeatureContext, keptFromMs: () => Millis) {
+    this.context = context;
+    this.keptFromMs = keptFromMs;
+  }
 
   /** Returns false if there is no space. Changes that stored readings need are never dropped. */
   append(changes: readonly SeriesChange[]): boolean {

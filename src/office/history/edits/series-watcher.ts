@@ -89,13 +89,16 @@ export class SeriesWatcher {
   private devices: ReadonlyMap<string, Device> = new Map();
   /** The monotonic time of the last check of all series. */
   private checkedMs: Millis | undefined;
+  private readonly context: FeatureContext;
+  private readonly log: ChangeLog;
+  /** Lists the series of this Pi that the history already has. */
+  private readonly listRecorded: () => readonly SeriesName[];
 
-  constructor(
-    private readonly context: FeatureContext,
-    private readonly log: ChangeLog,
-    /** Lists the series of this Pi that the history already has. */
-    private readonly listRecorded: () => readonly SeriesName[],
-  ) {}
+  constructor(context: FeatureContext, log: ChangeLog, listRecorded: () => readonly SeriesName[]) {
+    this.context = context;
+    this.log = log;
+    this.listRecorded = listRecorded;
+  }
 
   /**
    * Checks all series now and then. That repeats a note which couldn't be written, and corrects one

@@ -95,14 +95,24 @@ export class CatchUp {
   private connectedMs: Millis | undefined;
   readonly openHours: OpenHours;
   readonly requests: HistoryRequests;
+  private readonly context: FeatureContext;
+  private readonly recorder: Recorder;
+  private readonly segmentServer: SegmentServer;
+  readonly inventory: Inventory;
+  private readonly publisher: Publisher;
 
   constructor(
-    private readonly context: FeatureContext,
-    private readonly recorder: Recorder,
-    private readonly segmentServer: SegmentServer,
-    readonly inventory: Inventory,
-    private readonly publisher: Publisher,
+    context: FeatureContext,
+    recorder: Recorder,
+    segmentServer: SegmentServer,
+    inventory: Inventory,
+    publisher: Publisher,
   ) {
+    this.context = context;
+    this.recorder = recorder;
+    this.segmentServer = segmentServer;
+    this.inventory = inventory;
+    this.publisher = publisher;
     this.startedMs = context.clock.monotonicMs();
     this.requests = new HistoryRequests(context, segmentServer, (from, offer) => {
       if (offer.origin !== context.self) return;

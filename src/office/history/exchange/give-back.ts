@@ -51,11 +51,13 @@ interface UnconfirmedHashes {
 
 export class GiveBack {
   private unconfirmed: UnconfirmedHashes | undefined;
+  private readonly context: FeatureContext;
+  private readonly parts: GiveBackParts;
 
-  constructor(
-    private readonly context: FeatureContext,
-    private readonly parts: GiveBackParts,
-  ) {}
+  constructor(context: FeatureContext, parts: GiveBackParts) {
+    this.context = context;
+    this.parts = parts;
+  }
 
   /** Publishes or offers the spans that are due. Call it once this node knows what is published. */
   check(): void {

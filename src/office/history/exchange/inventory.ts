@@ -78,15 +78,28 @@ export class Inventory {
   /** The origins whose spans have to be read again. */
   private readonly changed = new Set<NodeId>();
   private knownRetention = "";
+  private readonly context: NodeContext;
+  private readonly recorder: Recorder;
+  private readonly segmentServer: SegmentServer;
+  private readonly publisher: Publisher;
+  private readonly retention: () => Retention;
+  readonly verified: VerifiedSpans;
 
   constructor(
-    private readonly context: NodeContext,
-    private readonly recorder: Recorder,
-    private readonly segmentServer: SegmentServer,
-    private readonly publisher: Publisher,
-    private readonly retention: () => Retention,
-    readonly verified: VerifiedSpans,
-  ) {}
+    context: NodeContext,
+    recorder: Recorder,
+    segmentServer: SegmentServer,
+    publisher: Publisher,
+    retention: () => Retention,
+    verified: VerifiedSpans,
+  ) {
+    this.context = context;
+    this.recorder = recorder;
+    this.segmentServer = segmentServer;
+    this.publisher = publisher;
+    this.retention = retention;
+    this.verified = verified;
+  }
 
   /** Call this when the hashes that are published for an origin have changed. */
   noteChanged(origin: NodeId): void {

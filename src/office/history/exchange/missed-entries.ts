@@ -30,8 +30,11 @@ interface Received {
  */
 export class MissedEntries {
   private readonly received = new Map<NodeId, Received>();
+  private readonly clock: Clock;
 
-  constructor(private readonly clock: Clock) {}
+  constructor(clock: Clock) {
+    this.clock = clock;
+  }
 
   noteEntries(entries: readonly Entry[]): void {
     for (const { origin, dot } of entries) {

@@ -46,14 +46,22 @@ export class OpenHours {
   private readonly toAskAgain = new Set<NodeId>();
   private isFillingUrgent = false;
   private startedMs: Millis = 0;
+  private readonly context: FeatureContext;
+  private readonly recorder: Recorder;
+  private readonly requests: HistoryRequests;
+  private readonly firstGapMs: (origin: NodeId) => Millis;
 
   /** `firstGapMs` gives the start of an origin's first hour that may have gaps. */
   constructor(
-    private readonly context: FeatureContext,
-    private readonly recorder: Recorder,
-    private readonly requests: HistoryRequests,
-    private readonly firstGapMs: (origin: NodeId) => Millis,
+    context: FeatureContext,
+    recorder: Recorder,
+    requests: HistoryRequests,
+    firstGapMs: (origin: NodeId) => Millis,
   ) {
+    this.context = context;
+    this.recorder = recorder;
+    this.requests = requests;
+    this.firstGapMs = firstGapMs;
     this.missed = new MissedEntries(context.clock);
   }
 

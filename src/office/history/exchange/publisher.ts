@@ -106,10 +106,13 @@ export function fromPublished(
 }
 
 export class Publisher {
-  constructor(
-    private readonly context: WriteContext,
-    private readonly retention: () => Retention,
-  ) {}
+  private readonly context: WriteContext;
+  private readonly retention: () => Retention;
+
+  constructor(context: WriteContext, retention: () => Retention) {
+    this.context = context;
+    this.retention = retention;
+  }
 
   /** Returns the spans that are published for an origin in a tier, oldest first. */
   publishedBy(origin: NodeId, tier: Tier): readonly ClosedSpan[] {

@@ -63,12 +63,18 @@ export class HistoryRequests {
   private readonly peers = new Map<NodeId, PeerState>();
   private nonce = 0;
   private isStopped = false;
+  private readonly context: NodeContext;
+  private readonly segmentServer: SegmentServer;
+  private readonly onOffer: (from: NodeId, offer: HashedSpan) => void;
 
   constructor(
-    private readonly context: NodeContext,
-    private readonly segmentServer: SegmentServer,
-    private readonly onOffer: (from: NodeId, offer: HashedSpan) => void,
+    context: NodeContext,
+    segmentServer: SegmentServer,
+    onOffer: (from: NodeId, offer: HashedSpan) => void,
   ) {
+    this.context = context;
+    this.segmentServer = segmentServer;
+    this.onOffer = onOffer;
     context.mesh.onDirectMessage((from, message) => this.receive(from, message));
   }
 

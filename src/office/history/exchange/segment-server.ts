@@ -31,13 +31,17 @@ const BLOCKS_PER_REPLY_MAX = 200;
 export class SegmentServer {
   /** Caches the segment heads of recent spans by hash, because listing them reads all series. */
   private readonly cachedHeads = new Map<string, ReadonlyMap<string, SegmentHead>>();
+  readonly index: SeriesIndex;
+  readonly file: HistoryFile;
+  private readonly segments: SegmentStore;
+  private readonly hash: Hash;
 
-  constructor(
-    readonly index: SeriesIndex,
-    readonly file: HistoryFile,
-    private readonly segments: SegmentStore,
-    private readonly hash: Hash,
-  ) {}
+  constructor(index: SeriesIndex, file: HistoryFile, segments: SegmentStore, hash: Hash) {
+    this.index = index;
+    this.file = file;
+    this.segments = segments;
+    this.hash = hash;
+  }
 
   /** Returns the metadata of a span's stored segments, without their bodies. */
   heads({ origin, tier, startMs }: SpanId): readonly SegmentHead[] {

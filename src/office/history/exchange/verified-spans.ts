@@ -26,12 +26,15 @@ export class VerifiedSpans {
   /** The spans that were trusted, and haven't been checked since. */
   private unchecked: SpanId[] = [];
   private checking: Steps | undefined;
+  private readonly random: NodeContext["random"];
+  private readonly segmentServer: SegmentServer;
+  private readonly segments: SegmentStore;
 
-  constructor(
-    private readonly random: NodeContext["random"],
-    private readonly segmentServer: SegmentServer,
-    private readonly segments: SegmentStore,
-  ) {}
+  constructor(random: NodeContext["random"], segmentServer: SegmentServer, segments: SegmentStore) {
+    this.random = random;
+    this.segmentServer = segmentServer;
+    this.segments = segments;
+  }
 
   /** Records the hash of a span's stored segments, unless the file can't be written. */
   add(verified: HashedSpan): void {

@@ -43,11 +43,13 @@ export class BlockStore {
   private readonly damaged = new Map<string, Set<number>>();
   /** How many damaged blocks have been found, including those that were replaced since. */
   damagedCount = 0;
+  private readonly context: NodeContext;
+  readonly file: HistoryFile;
 
-  constructor(
-    private readonly context: NodeContext,
-    readonly file: HistoryFile,
-  ) {}
+  constructor(context: NodeContext, file: HistoryFile) {
+    this.context = context;
+    this.file = file;
+  }
 
   /** The series of the imports that are in effect. */
   listSeries(): readonly ImportedSeries[] {

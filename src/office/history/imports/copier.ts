@@ -21,12 +21,15 @@ const RETRY_MS_MAX = MINUTE_MS;
 
 export class ImportCopier {
   private readonly retries = new Map<string, { atMs: Millis; waitMs: Millis }>();
+  private readonly context: FeatureContext;
+  private readonly store: BlockStore;
+  private readonly requests: HistoryRequests;
 
-  constructor(
-    private readonly context: FeatureContext,
-    private readonly store: BlockStore,
-    private readonly requests: HistoryRequests,
-  ) {}
+  constructor(context: FeatureContext, store: BlockStore, requests: HistoryRequests) {
+    this.context = context;
+    this.store = store;
+    this.requests = requests;
+  }
 
   /** Fetches the blocks that this Pi lacks, as far as its neighbours have them. */
   async fetchMissing(): Promise<void> {

@@ -34,10 +34,13 @@ import { spreadOverMinutes } from "./blocks.ts";
 const READ_AT_ONCE_MS = 30 * DAY_MS;
 
 export class ImportedCharts {
-  constructor(
-    private readonly context: NodeContext,
-    private readonly store: BlockStore,
-  ) {}
+  private readonly context: NodeContext;
+  private readonly store: BlockStore;
+
+  constructor(context: NodeContext, store: BlockStore) {
+    this.context = context;
+    this.store = store;
+  }
 
   /** Lists the imported series. They belong to no Pi, so they all have this Pi as their origin. */
   listSeries(subject?: Subject): readonly (SeriesName & ImportedSeries)[] {

@@ -38,12 +38,16 @@ export class Imports {
   private lacksSpace = false;
   /** The earliest time at which `check` does its work again, on the monotonic clock. */
   private checkAtMs: Millis = -Infinity;
+  private readonly context: FeatureContext;
+  private readonly file: HistoryFile & { exists(): boolean };
 
   constructor(
-    private readonly context: FeatureContext,
-    private readonly file: HistoryFile & { exists(): boolean },
+    context: FeatureContext,
+    file: HistoryFile & { exists(): boolean },
     requests: HistoryRequests,
   ) {
+    this.context = context;
+    this.file = file;
     this.store = new BlockStore(context, file);
     this.charts = new ImportedCharts(context, this.store);
     this.copier = new ImportCopier(context, this.store, requests);

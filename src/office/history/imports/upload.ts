@@ -29,12 +29,14 @@ export class ImportUpload {
   private readonly rooms = new Map<string, string>();
   /** A hash of each request. They can arrive in any order. */
   private readonly hashes: string[] = [];
+  private readonly context: FeatureContext;
+  private readonly store: BlockStore;
+  private readonly name: string;
 
-  constructor(
-    private readonly context: FeatureContext,
-    private readonly store: BlockStore,
-    private readonly name: string,
-  ) {
+  constructor(context: FeatureContext, store: BlockStore, name: string) {
+    this.context = context;
+    this.store = store;
+    this.name = name;
     this.id = newId(context);
   }
 

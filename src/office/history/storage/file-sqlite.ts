@@ -107,8 +107,11 @@ export class SqliteHistory implements HistoryFile, Copyable {
   private readonly abandoned: Connection[] = [];
   /** The paths of the copies that were made for backups. They are deleted again soon afterwards. */
   private copyPaths: readonly string[] = [];
+  private readonly parts: HistoryFileParts;
 
-  constructor(private readonly parts: HistoryFileParts) {}
+  constructor(parts: HistoryFileParts) {
+    this.parts = parts;
+  }
 
   /** Whether the file exists. Unlike reads and writes, this doesn't create it. */
   exists(): boolean {

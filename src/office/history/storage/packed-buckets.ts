@@ -19,8 +19,10 @@ export class ReusedBucket implements Bucket {
 /** A list of buckets, sorted by time. Indexes aren't checked, and must be below `length`. */
 export class PackedBuckets {
   readonly length: number;
+  private readonly numbers: Float64Array;
 
-  private constructor(private readonly numbers: Float64Array) {
+  private constructor(numbers: Float64Array) {
+    this.numbers = numbers;
     this.length = numbers.length / FIELDS;
   }
 

@@ -49,11 +49,13 @@ type Changes = Map<string, StoredSegment>;
 export class SegmentStore {
   /** How often a damaged segment has been read, even if it couldn't be deleted. */
   damagedCount = 0;
+  private readonly file: HistoryFile;
+  private readonly hash: Hash;
 
-  constructor(
-    private readonly file: HistoryFile,
-    private readonly hash: Hash,
-  ) {}
+  constructor(file: HistoryFile, hash: Hash) {
+    this.file = file;
+    this.hash = hash;
+  }
 
   /** Merges the stored and the open readings of an hour. Returns undefined if there are none. */
   hour(state: SeriesState, startMs: Millis, open: OpenHour | undefined): Segment | undefined {

@@ -76,8 +76,11 @@ export class SeriesIndex {
   private unsavedSeries: SeriesState[] = [];
   private highestNumber = 0;
   private readonly usages = new Map<NodeId, Usage>();
+  private readonly onLimit: (limit: HistoryLimit, name: SeriesName) => void;
 
-  constructor(private readonly onLimit: (limit: HistoryLimit, name: SeriesName) => void) {}
+  constructor(onLimit: (limit: HistoryLimit, name: SeriesName) => void) {
+    this.onLimit = onLimit;
+  }
 
   /** Reads the series from the file, and rebuilds their open hours from the journal. */
   load(file: HistoryFile): void {

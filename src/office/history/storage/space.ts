@@ -85,8 +85,11 @@ export class Space {
   private measureAtMs: Millis = 0;
   private pollAtMs: Millis = 0;
   private retryAtMs: Millis = 0;
+  private readonly parts: SpaceParts;
 
-  constructor(private readonly parts: SpaceParts) {}
+  constructor(parts: SpaceParts) {
+    this.parts = parts;
+  }
 
   /** Reads from the file what was deleted, and where each tier begins. */
   load(): void {

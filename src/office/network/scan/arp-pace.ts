@@ -34,8 +34,11 @@ export class ArpPace {
   private turnCount = 0;
   /** The number of each sender's last turn. */
   private readonly lastTurns = new Map<string, number>();
+  private readonly context: Pick<FeatureContext, "clock" | "timers">;
 
-  constructor(private readonly context: Pick<FeatureContext, "clock" | "timers">) {}
+  constructor(context: Pick<FeatureContext, "clock" | "timers">) {
+    this.context = context;
+  }
 
   /**
    * Reserves the next turn ahead of all senders, and resolves when the caller may contact one

@@ -61,8 +61,11 @@ export class Probes {
   private readonly guesses = new TokenBucket(GUESSES_PER_SECOND, BURST);
   private readonly pending = new Map<string, PendingProbe>();
   private table: ReadonlyMap<string, Proof> = new Map();
+  private readonly send: (ip: string) => void;
 
-  constructor(private readonly send: (ip: string) => void) {}
+  constructor(send: (ip: string) => void) {
+    this.send = send;
+  }
 
   isPending(ip: string): boolean {
     return this.pending.has(ip);

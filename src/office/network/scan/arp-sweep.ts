@@ -41,13 +41,15 @@ export class Sweep {
   private hasMadeRound = false;
   private stepMs: Millis = 0;
   private dueMs: Millis = 0;
+  private readonly subnet: string;
+  private readonly knownIps: () => readonly string[];
+  private readonly random: Random;
 
   /** `knownIps` lists addresses in use. In a large subnet, only their blocks are swept. */
-  constructor(
-    private readonly subnet: string,
-    private readonly knownIps: () => readonly string[],
-    private readonly random: Random,
-  ) {
+  constructor(subnet: string, knownIps: () => readonly string[], random: Random) {
+    this.subnet = subnet;
+    this.knownIps = knownIps;
+    this.random = random;
     this.count = addressCount(subnet);
     this.firstAddress = ipToNumber(subnet.split("/")[0] ?? "");
   }

@@ -59,13 +59,17 @@ export class HostPublisher {
     KnownHost,
     { readonly arrivedMs: Millis; readonly stays: readonly EarlierStay[] }
   >();
+  private readonly context: NodeContext;
+  private readonly subnet: string;
+  private readonly hosts: KnownHosts;
+  private readonly rules: PublishingRules;
 
-  constructor(
-    private readonly context: NodeContext,
-    private readonly subnet: string,
-    private readonly hosts: KnownHosts,
-    private readonly rules: PublishingRules,
-  ) {}
+  constructor(context: NodeContext, subnet: string, hosts: KnownHosts, rules: PublishingRules) {
+    this.context = context;
+    this.subnet = subnet;
+    this.hosts = hosts;
+    this.rules = rules;
+  }
 
   /** Brings the reports up to date. `aheadMs` is the office's time minus the monotonic time. */
   publish(aheadMs: Millis): void {

@@ -67,12 +67,10 @@ export class HostScan implements Service {
   private startedMs: Millis = 0;
   private lastReadMs: Millis = -Infinity;
   private lastChoiceMs: Millis = -Infinity;
+  private readonly context: FeatureContext;
 
-  constructor(
-    private readonly context: FeatureContext,
-    networks: LocalNetworks,
-    settings: () => ScanSettings,
-  ) {
+  constructor(context: FeatureContext, networks: LocalNetworks, settings: () => ScanSettings) {
+    this.context = context;
     this.pace = new ArpPace(context);
 
     // The rules use getters, so that each subnet always sees the current settings.

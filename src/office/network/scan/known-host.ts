@@ -74,8 +74,11 @@ export class KnownHost {
   private sharedMs: Millis = -Infinity;
   /** Whether a doubted address has answered again. A second time reveals a shared MAC address. */
   private hasDoubtedIpAnswered = false;
+  readonly mac: string;
 
-  constructor(readonly mac: string) {}
+  constructor(mac: string) {
+    this.mac = mac;
+  }
 
   /** When any of the host's addresses was last probed. */
   get askedMs(): Millis {

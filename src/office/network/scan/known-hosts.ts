@@ -29,8 +29,11 @@ export class KnownHosts {
   fullMs: Millis = -Infinity;
   /** This index can be out of date, so read it through `holderOf`. */
   private readonly byIp = new Map<string, KnownHost>();
+  private readonly rules: HostRules;
 
-  constructor(private readonly rules: HostRules) {}
+  constructor(rules: HostRules) {
+    this.rules = rules;
+  }
 
   /** Returns the host that was last seen with an address. */
   holderOf(ip: string): KnownHost | undefined {

@@ -31,14 +31,23 @@ export class NameLookups {
    */
   private neighbours: readonly Neighbour[] = [];
   private routerIp: string | undefined;
+  private readonly hosts: KnownHosts;
+  private readonly networks: LocalNetworks;
+  private readonly counters: Counters;
+  /** Whether the office's settings allow this Pi to report a host. */
+  private readonly mayShare: (mac: string) => boolean;
 
   constructor(
-    private readonly hosts: KnownHosts,
-    private readonly networks: LocalNetworks,
-    private readonly counters: Counters,
-    /** Whether the office's settings allow this Pi to report a host. */
-    private readonly mayShare: (mac: string) => boolean,
-  ) {}
+    hosts: KnownHosts,
+    networks: LocalNetworks,
+    counters: Counters,
+    mayShare: (mac: string) => boolean,
+  ) {
+    this.hosts = hosts;
+    this.networks = networks;
+    this.counters = counters;
+    this.mayShare = mayShare;
+  }
 
   /** Stores this subnet's part of the neighbour table for the next steps. */
   read(neighbours: readonly Neighbour[], routerIp: string | undefined): void {

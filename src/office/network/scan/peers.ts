@@ -45,8 +45,11 @@ export class Peers {
   /** The MAC address of this Pi's router, once it is known. */
   routerMac: string | undefined;
   private readonly tries = new Map<NodeId, { readonly count: number; readonly lastMs: Millis }>();
+  private readonly hosts: KnownHosts;
 
-  constructor(private readonly hosts: KnownHosts) {}
+  constructor(hosts: KnownHosts) {
+    this.hosts = hosts;
+  }
 
   /** Whether the peer has the same router, or has appeared in this Pi's neighbour table. */
   isNear({ macs, routerMac }: SubnetMember): boolean {

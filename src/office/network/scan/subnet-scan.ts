@@ -93,14 +93,15 @@ export class SubnetScan {
   private hasScanned = false;
   /** When this Pi last had proof of any other host. */
   private heardMs: Millis = -Infinity;
+  private readonly context: NodeContext;
+  readonly subnet: string;
+  private readonly rules: ScanRules;
 
   /** `aheadMs` is the office's time minus the monotonic time. */
-  constructor(
-    private readonly context: NodeContext,
-    readonly subnet: string,
-    private readonly rules: ScanRules,
-    aheadMs: Millis,
-  ) {
+  constructor(context: NodeContext, subnet: string, rules: ScanRules, aheadMs: Millis) {
+    this.context = context;
+    this.subnet = subnet;
+    this.rules = rules;
     this.hosts = new KnownHosts(rules);
     this.peers = new Peers(this.hosts);
     this.sweep = new Sweep(subnet, () => this.knownIps(), context.random);

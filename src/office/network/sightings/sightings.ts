@@ -71,12 +71,19 @@ export interface SentReport {
 /** Stores the reports that this Pi receives, and cleans up its rows. */
 export class Sightings implements Service {
   private readonly rowLimit = new TokenBucket(ROWS_PER_SECOND, ROWS_BURST);
+  private readonly context: FeatureContext;
+  private readonly networks: Pick<LocalNetworks, "makerOf">;
+  private readonly views: () => readonly HostView[];
 
   constructor(
-    private readonly context: FeatureContext,
-    private readonly networks: Pick<LocalNetworks, "makerOf">,
-    private readonly views: () => readonly HostView[],
-  ) {}
+    context: FeatureContext,
+    networks: Pick<LocalNetworks, "makerOf">,
+    views: () => readonly HostView[],
+  ) {
+    this.context = context;
+    this.networks = networks;
+    this.views = views;
+  }
 
   start(): void {
     this.context.mesh.every(MINUTE_MS, () => this.cleanUp());

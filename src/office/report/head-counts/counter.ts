@@ -54,8 +54,11 @@ export class HeadCounter implements Service {
   private day: RunningDay | undefined;
   /** The quarter of an hour in which the running day was last saved. */
   private savedQuarter: number | undefined;
+  private readonly context: FeatureContext;
 
-  constructor(private readonly context: FeatureContext) {}
+  constructor(context: FeatureContext) {
+    this.context = context;
+  }
 
   start(): void {
     const { store, mesh } = this.context;

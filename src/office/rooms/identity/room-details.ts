@@ -106,8 +106,10 @@ export class RoomDirectory implements Service {
   private formerRoom: string | undefined;
   private isStopped = false;
   private cancelDecision: (() => void) | undefined;
+  private readonly context: FeatureContext;
 
-  constructor(private readonly context: FeatureContext) {
+  constructor(context: FeatureContext) {
+    this.context = context;
     const { node, roomNames } = context.config;
     const { room, floor, building } = node;
     const name = roomNames.get(room);

@@ -15,8 +15,11 @@ export class RuleRooms {
   private lastRules: readonly Rule[] = [];
   private lastRooms: readonly KnownRoom[] = [];
   private resolved: readonly Rule[] = [];
+  private readonly rooms: KnownRooms;
 
-  constructor(private readonly rooms: KnownRooms) {}
+  constructor(rooms: KnownRooms) {
+    this.rooms = rooms;
+  }
 
   /**
    * Returns the rules with their rooms' keys. The array is reused until a rule or a key changes.

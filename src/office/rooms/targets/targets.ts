@@ -32,11 +32,10 @@ export class Targets {
    * Replaces each temporary change that has expired with the target that applies again after it.
    */
   private readonly unexpired: ReturnType<typeof expireTargets>;
+  private readonly context: FeatureContext;
 
-  constructor(
-    private readonly context: FeatureContext,
-    time: OfficeTime,
-  ) {
+  constructor(context: FeatureContext, time: OfficeTime) {
+    this.context = context;
     this.choices = new ThermostatChoices(context, time);
     this.withComfort = comfortTargets(this.choices);
     this.unexpired = expireTargets(this.choices);

@@ -20,10 +20,13 @@ import { thermostatTable } from "./tables.ts";
 const CLOCK_ERROR_MS = 2 * MINUTE_MS;
 
 export class ThermostatChoices {
-  constructor(
-    readonly context: FeatureContext,
-    readonly time: OfficeTime,
-  ) {}
+  readonly context: FeatureContext;
+  readonly time: OfficeTime;
+
+  constructor(context: FeatureContext, time: OfficeTime) {
+    this.context = context;
+    this.time = time;
+  }
 
   /**
    * Returns a room's mode and its comfort temperatures in °C. `comfort` is the temperature that the

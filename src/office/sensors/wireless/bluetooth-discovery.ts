@@ -34,11 +34,13 @@ export class BluetoothDiscovery implements Service, DiscoverySource {
    */
   private states: ReadonlySet<string> = new Set();
   private isStopped = false;
+  private readonly devices: Devices;
+  private readonly radio: Radio | undefined;
 
-  constructor(
-    private readonly devices: Devices,
-    private readonly radio: Radio | undefined,
-  ) {}
+  constructor(devices: Devices, radio: Radio | undefined) {
+    this.devices = devices;
+    this.radio = radio;
+  }
 
   start(): void {
     this.devices.every(CHECK_MS, () => void this.surveyIfDue());

@@ -33,8 +33,11 @@ export class BrokerDiscovery {
   private isStopped = false;
   /** Identifies this class among the users of the shared `MqttDiscovery`. */
   private readonly follower = {};
+  private readonly devices: Devices;
 
-  constructor(private readonly devices: Devices) {}
+  constructor(devices: Devices) {
+    this.devices = devices;
+  }
 
   /**
    * Returns the announced devices that haven't been added yet. `mode` is "looking" during a scan.

@@ -32,8 +32,11 @@ interface Watch {
 export class TopicPreviews {
   /** The topic that was asked for most recently comes last. */
   private readonly watches = new Map<string, Watch>();
+  private readonly deps: DiscoveryDeps;
 
-  constructor(private readonly deps: DiscoveryDeps) {}
+  constructor(deps: DiscoveryDeps) {
+    this.deps = deps;
+  }
 
   /**
    * Starts or keeps listening to a topic, and returns its last message with the readings in it. The

@@ -107,8 +107,10 @@ export class WifiDiscovery {
   /** The addresses for `addressOf`, by the announced digits of the MAC addresses. */
   private addresses = new Map<string, string>();
   private addressesQueriedMs: Millis = Number.NEGATIVE_INFINITY;
+  private readonly devices: Devices;
 
-  constructor(private readonly devices: Devices) {
+  constructor(devices: Devices) {
+    this.devices = devices;
     // Delay the first query, because a Pi that has just started doesn't know its neighbours yet.
     this.queriedMs = devices.context.clock.monotonicMs() - QUERY_MS.looking;
   }

@@ -101,8 +101,11 @@ class History {
   private readonly partitions: (() => void)[] = [];
   /** Makes each value and each password unique. */
   private count = 0;
+  private readonly office: MemoryOffice;
 
-  constructor(private readonly office: MemoryOffice) {}
+  constructor(office: MemoryOffice) {
+    this.office = office;
+  }
 
   async begin(): Promise<void> {
     const { office } = this;

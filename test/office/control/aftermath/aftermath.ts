@@ -44,11 +44,12 @@ class Aftermath {
   private allStartedMs: Millis = 0;
   /** The times in which a Pi may have had to make a plug safe at once. */
   private readonly troubles: { readonly fromMs: Millis; readonly toMs: Millis }[] = [];
+  private readonly heated: HeatedRooms;
+  private readonly seed: number;
 
-  constructor(
-    private readonly heated: HeatedRooms,
-    private readonly seed: number,
-  ) {
+  constructor(heated: HeatedRooms, seed: number) {
+    this.heated = heated;
+    this.seed = seed;
     this.random = new SeededRandom(seed);
   }
 

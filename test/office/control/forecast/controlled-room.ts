@@ -24,13 +24,13 @@ export class ControlledRoom {
   readonly control: ActuatorControl;
   isWindowOpen = false;
   private verdict!: Verdict;
+  private readonly policy: ActuatorPolicy;
+  degC: number;
 
   /** `platform` is that of the switch. It has no meaning if the policy is an air conditioner's. */
-  constructor(
-    private readonly policy: ActuatorPolicy,
-    platform: string,
-    public degC: number,
-  ) {
+  constructor(policy: ActuatorPolicy, platform: string, degC: number) {
+    this.policy = policy;
+    this.degC = degC;
     const { clock } = this;
     const timers = new ManualTimers(clock);
     const ports = {

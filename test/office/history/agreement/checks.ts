@@ -37,11 +37,12 @@ interface Scene {
 export class PeriodChecks {
   private readonly temperature: Record<string, string>;
   private readonly label: string;
+  private readonly scene: Scene;
+  private readonly period: Period;
 
-  constructor(
-    private readonly scene: Scene,
-    private readonly period: Period,
-  ) {
+  constructor(scene: Scene, period: Period) {
+    this.scene = scene;
+    this.period = period;
     this.temperature = { kind: "temperature", ...period.query };
     this.label = period.words ?? period.report ?? Object.values(period.query).join(" to ");
   }

@@ -24,8 +24,11 @@ export class HardwareWatch {
   private readonly safeStates = new Map<FakePlug, Set<string>>();
   /** The plugs that were in use when the step began, and how often each had switched by then. */
   private atStart = new Map<string, { readonly plug: FakePlug; readonly count: number }>();
+  private readonly hardware: Hardware;
 
-  constructor(private readonly hardware: Hardware) {}
+  constructor(hardware: Hardware) {
+    this.hardware = hardware;
+  }
 
   beginStep(setup: Setup): void {
     this.atStart = new Map();

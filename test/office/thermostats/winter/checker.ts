@@ -48,11 +48,13 @@ export class Checker {
    */
   overlapMs: Millis = 0;
   private readonly watches = new Map<Device, Watch>();
+  private readonly world: World;
+  private readonly fail: (room: string, what: string) => never;
 
-  constructor(
-    private readonly world: World,
-    private readonly fail: (room: string, what: string) => never,
-  ) {}
+  constructor(world: World, fail: (room: string, what: string) => never) {
+    this.world = world;
+    this.fail = fail;
+  }
 
   poll(): void {
     const { devices } = this.world;

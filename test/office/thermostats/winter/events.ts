@@ -29,8 +29,11 @@ export class Events {
   private readonly troubled: Device[] = [];
   private focus: Room | undefined;
   private misfortunesPerSecond = 0;
+  private readonly winter: WinterOffice;
 
-  constructor(private readonly winter: WinterOffice) {}
+  constructor(winter: WinterOffice) {
+    this.winter = winter;
+  }
 
   beginStretch(): void {
     const { winter } = this;

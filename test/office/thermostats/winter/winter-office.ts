@@ -90,11 +90,10 @@ export class WinterOffice implements World {
   private readonly story: { readonly room: string | undefined; readonly line: string }[] = [];
   private readonly toldChanges = new Map<Device, number>();
   private aheadMs = 0;
+  private readonly seed: number;
 
-  constructor(
-    test: TestContext,
-    private readonly seed: number,
-  ) {
+  constructor(test: TestContext, seed: number) {
+    this.seed = seed;
     this.random = new SeededRandom(seed);
     // Slow requests have to end before the Pis can stop.
     test.after(() => {

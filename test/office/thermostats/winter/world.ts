@@ -38,8 +38,11 @@ export class Pi {
   changedMs: Millis = NEVER;
   /** For each Pi: when a message could last get through, and from when on all surely do. */
   readonly contact = new Map<Pi, { lastMs: Millis; sureMs: Millis }>();
+  readonly memory: MemoryPi;
 
-  constructor(readonly memory: MemoryPi) {}
+  constructor(memory: MemoryPi) {
+    this.memory = memory;
+  }
 
   /** Whether it surely gets the news of another Pi. */
   hears(other: Pi, nowMs: Millis): boolean {
