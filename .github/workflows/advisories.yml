@@ -28,4 +28,4 @@ jobs:
           curl --fail --silent --show-error --retry 3 --output-dir "$RUNNER_TEMP" --remote-name-all \
             https://nodejs.org/dist/index.json \
             https://raw.githubusercontent.com/nodejs/Release/main/schedule.json
-      - run: node scripts/advisories.mjs "$RUNNER_TEMP"
+      - run: node scripts/advisories.ts "$RUNNER_TEMP"

@@ -26,7 +26,7 @@ jobs:
       - id: list
         shell: bash
         run: |
-          names=$(node scripts/test-long.mjs --list --json | jq -c '[.steps[].name]')
+          names=$(node scripts/test-long.ts --list --json | jq -c '[.steps[].name]')
           echo "names=$names" >> "$GITHUB_OUTPUT"
 
   test:
@@ -75,4 +75,4 @@ jobs:
         if: always()
         run: |
           cat "dist/test-long/$STEP.log"
-          node scripts/test-long.mjs --list "$STEP" | sed 's/^/    /' >> "$GITHUB_STEP_SUMMARY"
+          node scripts/test-long.ts --list "$STEP" | sed 's/^/    /' >> "$GITHUB_STEP_SUMMARY"

@@ -58,8 +58,8 @@ jobs:
           node-version: 26
           package-manager-cache: false
       - run: npm ci --ignore-scripts --no-audit --no-fund
-      - run: node scripts/build.mjs --low-memory
-      - run: node deploy/deb/build.mjs
+      - run: node scripts/build.ts --low-memory
+      - run: node deploy/deb/build.ts
       - uses: actions/upload-artifact@v7
         with:
           name: packages
@@ -119,7 +119,7 @@ jobs:
         with:
           name: packages
           path: dist/packages
-      - run: node deploy/release/sign.mjs --keep-published
+      - run: node deploy/release/sign.ts --keep-published
         env:
           RELEASE_KEY: ${{ secrets.RELEASE_KEY }}
       - uses: actions/upload-artifact@v7

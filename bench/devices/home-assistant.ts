@@ -24,7 +24,7 @@ import {
   TABLE,
 } from "./office.ts";
 
-const INSTALLER = pathToFileURL(join(ROOT, "scripts/home-assistant/install.mjs")).href;
+const INSTALLER = pathToFileURL(join(ROOT, "scripts/home-assistant/install.ts")).href;
 /** No process is left that could take over, so trying for longer would change nothing. */
 const TRYING_S = 10;
 const SENSOR = "sensor.air_1_temperature";

@@ -27,7 +27,7 @@ export const TREE_TRIALS: readonly TreeTrial[] = [
 
 /** Runs as many trials at once as the machine allows, and returns their results in order. */
 export async function simulate(trials: readonly (FailureTrial | TreeTrial)[]): Promise<unknown[]> {
-  // Bundled code is faster than code that tsx has transformed.
+  // Bundled code starts faster, and is what a Pi runs.
   const entryPoints = [inRepository("bench/scale/run-trial.ts")];
   await build({ entryPoints, outfile: PROGRAM, bundle: true, platform: "node", format: "esm" });
 

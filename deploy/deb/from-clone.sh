@@ -17,7 +17,7 @@ sh deploy/deb/node.sh "$1" node
 
 echo "Downloading the npm packages..."
 export npm_config_update_notifier=false npm_config_logs_max=0
-node deploy/deb/trim-packages.mjs "$(npm config get registry)"
+node deploy/deb/trim-packages.ts "$(npm config get registry)"
 npm ci --include=dev --ignore-scripts --no-audit --no-fund --loglevel=error --maxsockets=4 ||
   case $? in
     # npm ran out of memory (SIGABRT or SIGKILL) or out of space (-ENOSPC).
@@ -26,8 +26,8 @@ npm ci --include=dev --ignore-scripts --no-audit --no-fund --loglevel=error --ma
   esac
 
 echo "Building the program and the dashboard..."
-node scripts/build.mjs --low-memory
+node scripts/build.ts --low-memory
 
 echo "Creating the Debian package..."
 # Other Pis fetch this file. zstd makes it a third in seconds, where xz needs minutes and more memory.
-node deploy/deb/build.mjs --arch "$1" --version "$2" --node node --compression zstd --out .
+node deploy/deb/build.ts --arch "$1" --version "$2" --node node --compression zstd --out .

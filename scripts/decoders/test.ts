@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { decodeAdvertisement } from "#firmware-bridge/bluetooth/formats/all";
 import { fuzzDecoders, generatePackets } from "#test/firmware-bridge/bluetooth/packets";
-import { createEnvironment } from "../home-assistant/install.mjs";
+import { createEnvironment } from "../home-assistant/install.ts";
 
 const PACKETS_PER_FORMAT = 10_000;
 const BROKEN_PACKETS = 1_000_000;

@@ -9,7 +9,7 @@ import { offersOf } from "#firmware-bridge/mqtt/offers";
 import { MqttValve } from "#firmware-bridge/mqtt/valve";
 import { VALVE_MODELS } from "#firmware-bridge/mqtt/valve-models";
 import { FakeBroker } from "#test/support/fakes/broker";
-import { allModels, convert } from "./models.mjs";
+import { allModels, convert } from "./models.ts";
 
 /** One value of a model, or a group of values, as zigbee-herdsman-converters describes it. */
 interface Expose {

@@ -30,7 +30,7 @@ function check({
   }
 
   const options = { cwd: ROOT, encoding: "utf8" } as const;
-  const run = spawnSync(process.execPath, ["scripts/advisories.mjs", folder], options);
+  const run = spawnSync(process.execPath, ["scripts/advisories.ts", folder], options);
   rmSync(folder, { recursive: true });
   assert.equal(run.stderr, "");
   return { status: run.status, lines: run.stdout.trimEnd().split("\n") };
@@ -83,7 +83,7 @@ test("the workflow runs the check weekly, without secrets or write permission", 
   const { on, permissions, jobs } = parse(text);
 
   assert.match(on.schedule[0].cron, /^\d+ \d+ \* \* \d$/);
-  assert.match(jobs.advisories.steps.at(-1).run, /^node scripts\/advisories\.mjs /);
+  assert.match(jobs.advisories.steps.at(-1).run, /^node scripts\/advisories\.ts /);
   assert.deepEqual(permissions, { contents: "read" });
   assert.doesNotMatch(text, /secrets\./);
 });

@@ -24,7 +24,7 @@ const runProgram = (file: string, ...args: readonly string[]) =>
 test("the Debian package is complete", async (t) => {
   const stage = mkdtempSync(join(tmpdir(), "watercooler-stage-"));
   t.after(() => rmSync(stage, { recursive: true, force: true }));
-  execFileSync(process.execPath, ["deploy/deb/build.mjs", "--stage", stage]);
+  execFileSync(process.execPath, ["deploy/deb/build.ts", "--stage", stage]);
   const inStage = (path: string) => join(stage, path);
   const unpacked = (path: string) => gunzipSync(readFileSync(inStage(path))).toString();
   const paths = readdirSync(stage, { recursive: true, encoding: "utf8" });

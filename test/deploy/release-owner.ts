@@ -34,13 +34,13 @@ export class ReleaseOwner {
 
   /** Runs a script of deploy/release, and also returns failures. */
   attempt(script: "set-up" | "sign", ...args: readonly string[]) {
-    const file = join(this.folder, `deploy/release/${script}.mjs`);
+    const file = join(this.folder, `deploy/release/${script}.ts`);
     return spawnSync(process.execPath, [file, ...args], { env: this.env, encoding: "utf8" });
   }
 
   /** Signs into a new folder, as the workflow does. A web server of this process can answer. */
   async signInto(out: string): Promise<void> {
-    const args = [join(this.folder, "deploy/release/sign.mjs"), "--keep-published", "--out", out];
+    const args = [join(this.folder, "deploy/release/sign.ts"), "--keep-published", "--out", out];
     await promisify(execFile)(process.execPath, args, { env: this.env });
   }
 

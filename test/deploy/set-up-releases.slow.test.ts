@@ -14,7 +14,7 @@ const SOURCES = "deploy/watercooler.sources";
 const SAVED = "deploy/release/addresses.json";
 const INSTALL_PAGES = ["README.md", "docs/getting-started.md"];
 /** These files have to name the placeholders in order to find them. */
-const DEFINITIONS = ["deploy/release/addresses.mjs", "test/deploy/set-up-releases.slow.test.ts"];
+const DEFINITIONS = ["deploy/release/addresses.ts", "test/deploy/set-up-releases.slow.test.ts"];
 const PLACEHOLDER = /\b(?:REPOSITORY|RELEASE_URL|OWNER)\b|[@/][\w.-]+\.invalid\b/;
 /** Tests have constants with the names above, and invalid hosts of their own. */
 const PLACEHOLDER_IN_TESTS = /watercooler\.invalid|RELEASE_URL|clone REPOSITORY/;

@@ -1,5 +1,5 @@
 // The types of the office's data in `watercooler/client`. They come from the API's schemas, and
-// `scripts/bundle/client.mjs` writes each of them out in full, so that a program needs no valibot.
+// `scripts/bundle/client.ts` writes each of them out in full, so that a program needs no valibot.
 
 import type { BooleanKind, BuiltInKind } from "#base/readings/kind";
 import type { RoomDocument } from "#office/rooms/schemas";

@@ -1,4 +1,4 @@
-// The script of the manual's pages. scripts/manual/layout.mjs writes the elements that it uses.
+// The script of the manual's pages. scripts/manual/layout.ts writes the elements that it uses.
 
 import { loadChoices } from "../browser/preferences.ts";
 import { startSearch } from "./search-box.ts";

@@ -61,7 +61,7 @@ test("adding a language only takes its catalogues and one line of code", { skip 
     execFileSync(process.execPath, args, { cwd: copy, env, stdio: "inherit" });
 
   addLanguage(copy);
-  run("scripts/build.mjs", "--low-memory");
+  run("scripts/build.ts", "--low-memory");
 
   run(TOUR, ...process.argv.slice(2));
 });

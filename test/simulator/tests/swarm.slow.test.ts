@@ -4,16 +4,15 @@ import { describeFault } from "../fault.ts";
 import { randomPlan } from "../random-plan.ts";
 import { planRandom, runPlan } from "../run-plan.ts";
 
-/** New seeds. `npm test -- swarm` runs none and only two known ones, because each takes up to 10 s. */
-const SEEDS = Number(process.env.SWARM_SEEDS ?? 0);
+/** The number of new seeds. Each takes up to 10 s, so only the long tests try many. */
+const SEEDS = Number(process.env.SWARM_SEEDS ?? 2);
 const FIRST_SEED = Number(process.env.SEED ?? 1_001);
 
 /** Seeds that found a bug. */
 const KNOWN = process.env.SEED === undefined ? [2, 5, 69, 130, 276, 2_677, 2_784, 2_796] : [];
-const QUICK_KNOWN = 2;
 const MORE = Array.from({ length: SEEDS }, (_, at) => FIRST_SEED + at);
 
-const ALL = SEEDS === 0 ? KNOWN.slice(0, QUICK_KNOWN) : [...KNOWN, ...MORE];
+const ALL = [...KNOWN, ...MORE];
 const hashes = new Map<number, string>();
 
 for (const seed of ALL) {

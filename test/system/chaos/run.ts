@@ -28,8 +28,8 @@ const START_MS_MAX = 120_000;
 const RECOVERED_MS_MAX = 60_000;
 /** Most memory that a node may use, twice the budget of a small office. */
 const RSS_MIB_MAX = 250;
-/** The later version runs from its sources with tsx, which takes this much more than the bundle. */
-const TSX_MIB = 100;
+/** The later version runs from its sources, which takes this much more than the bundle. */
+const SOURCES_MIB = 100;
 const FDS_MAX = 200;
 /** Difference between the test readings of two rounds, so that each round has a new value. */
 const FRESH_STEP = 0.5;
@@ -233,7 +233,7 @@ export class Chaos {
     for (const pi of pis) {
       if (!pi.host.isRunning) found.push(`${pi.name} ended unexpectedly`);
       const { rssMib, fds } = pi.footprint() ?? { rssMib: 0, fds: 0 };
-      const limitMib = RSS_MIB_MAX + (isLater(pi) ? TSX_MIB : 0);
+      const limitMib = RSS_MIB_MAX + (isLater(pi) ? SOURCES_MIB : 0);
       if (rssMib > limitMib) found.push(`${pi.name} uses ${Math.round(rssMib)} MiB`);
       if (fds > FDS_MAX) found.push(`${pi.name} has ${fds} files open`);
     }

@@ -4,11 +4,8 @@ import { FuzzFailure, fuzz } from "./fuzz-run.ts";
 import type { FuzzTarget } from "./target.ts";
 import { TARGETS } from "./targets.ts";
 
-/**
- * The number of inputs per parser. `npm run test:all` uses more, and `npm run tool -- fuzz` a
- * million.
- */
-const INPUTS = Number(process.env.FUZZ_INPUTS ?? 300);
+/** The number of inputs per parser. `npm run tool -- fuzz` uses a million. */
+const INPUTS = 700;
 /** HTTP gets a tenth of the inputs, because each needs a connection. */
 const HTTP_SHARE = 0.1;
 /** Only finds parsers that hang. `npm run tool -- fuzz` on a quiet machine also finds slow ones. */

@@ -5,7 +5,7 @@ import { createInterface } from "node:readline";
 import { type BoundProcess, endProcess, spawnBound } from "./bound-process.ts";
 import type { Order, Outcome } from "./guest/orders.ts";
 
-/** Files that scripts/virtual-pi/test-hardware.mjs creates before it starts these tests. */
+/** Files that scripts/virtual-pi/test-hardware.ts creates before it starts these tests. */
 export interface MachineFiles {
   /** The default is amd64. */
   readonly arch?: keyof typeof GENERIC_MACHINES;

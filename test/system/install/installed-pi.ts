@@ -5,7 +5,7 @@ import type { Outcome } from "../hardware/guest/orders.ts";
 import { Machine, type MachineFiles, type Ports } from "../hardware/machine.ts";
 import { get, until } from "../hardware/watching.ts";
 
-/** Files that scripts/virtual-pi/test-install.mjs creates before it starts these tests. */
+/** Files that scripts/virtual-pi/test-install.ts creates before it starts these tests. */
 export interface InstallFiles extends MachineFiles {
   readonly disk: string;
   /** For a Pi that joins. In memory, it would have less space than the installer wants. */

@@ -7,7 +7,7 @@ import { basename, dirname, join } from "node:path";
 import { until } from "../hardware/watching.ts";
 import { type BuiltPackage, Releases } from "./releases.ts";
 
-/** Files that scripts/containers/test-updates.mjs creates before it starts these tests. */
+/** Files that scripts/containers/test-updates.ts creates before it starts these tests. */
 interface ContainerFiles extends BuiltPackage {
   readonly root: string;
   readonly internet: {

@@ -106,7 +106,7 @@ export class Releases {
     await once(releases.server.listen(0, site.listensOn), "listening");
 
     copyReleaseFiles(releases.tree);
-    await releases.script("set-up.mjs", releases.url, "--allow-http", ...FIRST_RUN);
+    await releases.script("set-up.ts", releases.url, "--allow-http", ...FIRST_RUN);
     return releases;
   }
 
@@ -140,7 +140,7 @@ export class Releases {
   async publish(...files: readonly string[]): Promise<void> {
     const packages = mkdtempSync(join(this.tree, "packages-"));
     for (const file of files) linkSync(file, join(packages, basename(file)));
-    await this.script("sign.mjs", "--packages", packages);
+    await this.script("sign.ts", "--packages", packages);
   }
 
   stop(): void {

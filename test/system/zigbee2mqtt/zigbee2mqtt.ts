@@ -6,7 +6,7 @@ import { join, resolve } from "node:path";
 import { until } from "../../support/until.ts";
 import { guideBlock } from "./guide.ts";
 
-/** The devices of `scripts/zigbee2mqtt/stick.mjs`, in the order of their addresses. */
+/** The devices of `scripts/zigbee2mqtt/stick.ts`, in the order of their addresses. */
 export const NAMES = ["thermometer", "motion", "window", "plug", "valve", "leak"] as const;
 export type ZigbeeName = (typeof NAMES)[number];
 type Attributes = Readonly<Record<string, number>>;
@@ -40,7 +40,7 @@ export class Zigbee2mqtt {
 
   /** The plug is a Sonoff, unless you choose the Tuya, which has a countdown. */
   async start(plugModel: "S60ZBTPF" | "TS011F" = "S60ZBTPF"): Promise<void> {
-    const script = resolve("scripts/zigbee2mqtt/stick.mjs");
+    const script = resolve("scripts/zigbee2mqtt/stick.ts");
     this.child = spawn(join(this.installed, "bin", "node"), [script], {
       cwd: this.installed,
       env: { ZIGBEE2MQTT_DATA: this.data, PLUG_MODEL: plugModel },

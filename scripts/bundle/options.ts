@@ -1,0 +1,33 @@
+import { fileURLToPath } from "node:url";
+import { EXTERNAL } from "./external-packages.ts";
+
+// Options for bundling the program, also used by the benchmark.
+
+/** Only import statements get the stand-in, because `import()` would only see a default export. */
+const replaceHttp = {
+  name: "replace-http",
+  setup(build) {
+    const path = fileURLToPath(new URL("http.cjs", import.meta.url));
+    build.onResolve({ filter: /^(node:)?http$/ }, ({ kind }) =>
+      kind === "import-statement" ? { path } : undefined,
+    );
+  },
+};
+
+export const bundleOptions = {
+  bundle: true,
+  splitting: true,
+  format: "esm",
+  platform: "node",
+  target: "node26",
+  external: EXTERNAL,
+  plugins: [replaceHttp],
+  banner: {
+    js: 'import{createRequire as __cr}from"node:module";const require=__cr(import.meta.url);',
+  },
+  minifyWhitespace: true,
+  minifySyntax: true,
+  // The package has no source maps, and they would not fit the memory of a small Pi.
+  sourcemap: process.argv.includes("--low-memory") ? false : "linked",
+  logLevel: "warning",
+};

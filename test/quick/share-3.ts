@@ -1,0 +1,3 @@
+import { runShare } from "../runner/quick-share.ts";
+
+runShare(3);
