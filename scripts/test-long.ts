@@ -2,13 +2,21 @@
 import { randomInt } from "node:crypto";
 import { Command, InvalidArgumentError } from "commander";
 import { readCleanCommit } from "./testing/code-hash.ts";
-import { listReleaseSteps, listSteps } from "./testing/long-steps.ts";
-import { forgetResult, logOf, RESULTS_FOLDER, readResults, runStep } from "./testing/run-step.ts";
+import { listReleaseSteps, listSteps, type Step } from "./testing/long-steps.ts";
+import {
+  forgetResult,
+  logOf,
+  OUTCOMES,
+  RESULTS_FOLDER,
+  type Result,
+  type RunOptions,
+  readResults,
+  runStep,
+} from "./testing/run-step.ts";
 
 const COMMAND = "npm run tool -- test-long";
 /** Some tests count upwards from the seed, and need the result to fit into 31 bits. */
 const SEED_MAX = 1_000_000_000;
-const OUTCOMES = ["passed", "failed", "skipped", "pending"];
 const EXIT = { done: 0, failed: 1, usage: 2, interrupted: 130 };
 const MORE_HELP = `
 The name of each step begins with its group:
@@ -18,7 +26,7 @@ The name of each step begins with its group:
 
 All steps together take many hours. You can stop them with Ctrl-C, and continue
 with --resume. The output and the result of each step are in ${RESULTS_FOLDER}.
-A step that has passed has to run again once you change the product's code.
+A step that has passed has to run again once you change code that can affect it.
 The exit code is 1 if a step has failed. Skipped steps are only listed, except
 with --release, which needs every step to pass on committed code.
 
@@ -28,11 +36,20 @@ Examples:
   ${COMMAND} --except tools/ --resume
   ${COMMAND} seeds/properties --seed 12345`;
 
+interface Options {
+  readonly except?: readonly string[];
+  readonly release?: true;
+  readonly resume?: true;
+  readonly seed?: number;
+  readonly list?: true;
+  readonly json?: true;
+}
+
 const program = new Command(COMMAND)
   .description("Runs the tests that take too long for CI, and lists their results.")
   .argument("[words...]", "only choose the steps whose names contain one of these words")
   .option("--except <words...>", "leave out the steps whose names contain one of these words")
-  .option("--release", "run CI and the steps that a release needs")
+  .option("--release", "run the steps that a release needs, unless they have passed")
   .option("--resume", "only run the steps that haven't passed on this code yet")
   .option("--seed <number>", "repeat the random values of an earlier run", parseSeed)
   .option("--list", "list the steps and their latest results, and run nothing")
@@ -40,13 +57,13 @@ const program = new Command(COMMAND)
   .addHelpText("after", MORE_HELP)
   .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? EXIT.done : EXIT.usage));
 
-function parseSeed(text) {
+function parseSeed(text: string): number {
   if (/^\d+$/.test(text) && Number(text) <= SEED_MAX) return Number(text);
   throw new InvalidArgumentError(`Use a whole number from 0 to ${SEED_MAX}.`);
 }
 
 /** A step's full name only matches that step, even if the names of other steps contain it. */
-function findSteps(steps, word) {
+function findSteps(steps: readonly Step[], word: string): Step[] {
   const exact = steps.filter(({ name }) => name === word);
   if (exact.length > 0) return exact;
 
@@ -55,7 +72,11 @@ function findSteps(steps, word) {
   return program.error(`No step has "${word}" in its name. To see the steps, use --list.`);
 }
 
-function chooseSteps(steps, words, exceptions) {
+function chooseSteps(
+  steps: readonly Step[],
+  words: readonly string[],
+  exceptions: readonly string[],
+): Step[] {
   const wanted = words.length === 0 ? steps : words.flatMap((word) => findSteps(steps, word));
   const unwanted = exceptions.flatMap((word) => findSteps(steps, word));
   const chosen = [...new Set(wanted)].filter((step) => !unwanted.includes(step));
@@ -65,10 +86,10 @@ function chooseSteps(steps, words, exceptions) {
 }
 
 /** Runs the pending steps first, so that a resumed run continues where it was stopped. */
-async function runUnfinished(steps, options) {
+async function runUnfinished(steps: readonly Step[], options: RunOptions): Promise<void> {
   const before = readResults(steps);
   const queue = ["pending", "failed", "skipped"].flatMap((outcome) =>
-    steps.filter((_, index) => before[index].outcome === outcome),
+    steps.filter((_, index) => before[index]?.outcome === outcome),
   );
   console.error(`Running ${queue.length} of ${steps.length} steps with the seed ${options.seed}.`);
 
@@ -77,38 +98,38 @@ async function runUnfinished(steps, options) {
 
     // A failed step keeps its seed, because it could pass with another one without being repaired.
     const previous = before[steps.indexOf(step)];
-    const seed = previous.outcome === "failed" ? previous.seed : options.seed;
-    await runStep(step, { seed, signal: options.signal });
+    const failedSeed = previous?.outcome === "failed" ? previous.seed : undefined;
+    await runStep(step, { seed: failedSeed ?? options.seed, signal: options.signal });
     if (options.signal.aborted) return;
 
-    const [{ outcome, took_s }] = readResults([step]);
-    if (outcome === "pending") {
+    const [result] = readResults([step]);
+    if (result?.took_s === undefined) {
       // The remaining steps would test a build of the previous code.
       console.error("The code has changed during this step. Run the same command with --resume.");
       return;
     }
-    console.error(`    ${outcome} after ${formatDuration(took_s)}`);
+    console.error(`    ${result.outcome} after ${formatDuration(result.took_s)}`);
   }
 }
 
-function formatDuration(seconds) {
+function formatDuration(seconds: number): string {
   return seconds < 120 ? `${seconds} s` : `${Math.round(seconds / 60)} min`;
 }
 
-function countOutcomes(results) {
-  const count = (outcome) => results.filter((result) => result.outcome === outcome).length;
+function countOutcomes(results: readonly Result[]): Record<string, number> {
+  const count = (outcome: string) => results.filter((result) => result.outcome === outcome).length;
   return Object.fromEntries(OUTCOMES.map((outcome) => [outcome, count(outcome)]));
 }
 
-function printResults(results) {
+function printResults(results: readonly Result[]): void {
   console.log();
   for (const { name, outcome, took_s, ended = "" } of results) {
     const duration = took_s === undefined ? "" : formatDuration(took_s);
-    const [day] = ended.split("T");
+    const [day = ""] = ended.split("T");
     console.log(`${outcome.padEnd(9)}${day.padEnd(10)}${duration.padStart(9)}  ${name}`);
   }
 
-  for (const { name, outcome, details, log, seed } of results) {
+  for (const { name, outcome, details = [], log, seed } of results) {
     if (outcome === "passed" || outcome === "pending") continue;
 
     console.log(`\n${name} (output in ${log})`);
@@ -121,7 +142,7 @@ function printResults(results) {
 }
 
 /** Says whether the current commit can be released, and returns the exit code. */
-function reportRelease() {
+function reportRelease(): number {
   const missing = readResults(listReleaseSteps()).filter(({ outcome }) => outcome !== "passed");
   if (missing.length > 0) {
     const names = missing.map(({ name }) => name).join(", ");
@@ -131,7 +152,7 @@ function reportRelease() {
 
   const commit = readCleanCommit();
   if (commit === undefined) {
-    console.error("All steps have passed. Commit your changes, and run this again with --resume.");
+    console.error("All steps have passed. Commit your changes, and run this command again.");
     return EXIT.failed;
   }
 
@@ -139,7 +160,7 @@ function reportRelease() {
   return EXIT.done;
 }
 
-const options = program.parse().opts();
+const options = program.parse().opts<Options>();
 const { except = [], release, resume, list, json, seed = randomInt(SEED_MAX) } = options;
 const steps = chooseSteps(release ? listReleaseSteps() : listSteps(), program.args, except);
 
@@ -147,7 +168,7 @@ const interruption = new AbortController();
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"])
   process.on(signal, () => interruption.abort());
 
-if (!list && !resume) for (const { name } of steps) forgetResult(name);
+if (!list && !resume && !release) for (const { name } of steps) forgetResult(name);
 if (!list) await runUnfinished(steps, { seed, signal: interruption.signal });
 
 const results = readResults(steps);
@@ -160,6 +181,6 @@ if (interruption.signal.aborted) {
   process.exitCode = EXIT.interrupted;
 } else if (release) {
   process.exitCode = reportRelease();
-} else if (!list && counts.failed + counts.pending > 0) {
+} else if (!list && results.some(({ outcome }) => outcome === "failed" || outcome === "pending")) {
   process.exitCode = EXIT.failed;
 }

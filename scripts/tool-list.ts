@@ -4,7 +4,7 @@ import { suiteArgs } from "./testing/test-args.ts";
  * The tools of "npm run tool", each with its description and its arguments for Node.js. A new tool
  * whose name begins with "test-" automatically becomes a step of "test-long".
  */
-export const TOOLS = {
+export const TOOLS: Readonly<Record<string, readonly [about: string, ...args: string[]]>> = {
   "test-long": ["runs all tests that take too long for CI", "scripts/test-long.ts"],
   "test-wifi": ["tests the Wi-Fi settings on a virtual Pi", "scripts/virtual-pi/test-wifi.ts"],
   "test-hardware": ["tests the sensors on a virtual Pi", "scripts/virtual-pi/test-hardware.ts"],

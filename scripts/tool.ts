@@ -24,8 +24,8 @@ const stdio = ["inherit", process.stderr, "inherit"];
 const setup = spawnSync(process.execPath, ["scripts/setup.js"], { stdio });
 if (setup.status !== 0) process.exit(1);
 
-const args = [...TOOLS[name].slice(1), ...options];
-const tool = spawn(process.execPath, args, { stdio: "inherit" });
+const [, ...args] = TOOLS[name] ?? [];
+const tool = spawn(process.execPath, [...args, ...options], { stdio: "inherit" });
 // The tool cleans up before it ends. A terminal sends Ctrl-C to it directly.
 process.on("SIGINT", () => {});
 process.on("SIGTERM", () => tool.kill("SIGTERM"));

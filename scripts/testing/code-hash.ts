@@ -1,26 +1,30 @@
 // Identifies the code that a step has tested, so that its result never counts for other code.
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { readFileSync, statSync } from "node:fs";
+import { existsSync, readFileSync, statSync } from "node:fs";
 
-/** These files only test or describe the product. Any other file counts as product code. */
-const NOT_PRODUCT = [
-  ...["test", "bench", "docs", "*.md", ".ci", ".github"],
-  ...["scripts/testing", "scripts/containers", "scripts/virtual-pi"],
-];
-const PATHSPECS = { everything: [], product: NOT_PRODUCT.map((path) => `:(exclude)${path}`) };
+/** The files that can change a step's result, as Git's pathspecs. */
+export type Scope = readonly string[];
 
-const runGit = (...args) => execFileSync("git", args, { encoding: "utf8" });
+const runGit = (...args: string[]) => execFileSync("git", args, { encoding: "utf8" });
+
+/** Leaves out our own version, which changes with every release. */
+function readDependencies(): string {
+  if (!existsSync("package-lock.json")) return "";
+
+  const { packages } = JSON.parse(readFileSync("package-lock.json", "utf8"));
+  return JSON.stringify({ ...packages, "": undefined });
+}
 
 /**
- * Returns the SHA-256 of the working tree, including uncommitted changes and new files. `scope` is
- * "product" or "everything". Throws outside a Git repository.
+ * Returns the SHA-256 of this Node.js's version, the dependencies, and the files in `scope`,
+ * including uncommitted changes and new files. Throws outside a Git repository.
  */
-export function hashCode(scope) {
+export function hashCode(scope: Scope): string {
   const options = ["-z", "--cached", "--others", "--exclude-standard"];
-  const paths = runGit("ls-files", ...options, "--", ...PATHSPECS[scope]).split("\0");
+  const paths = runGit("ls-files", ...options, "--", ...scope).split("\0");
 
-  const hash = createHash("sha256");
+  const hash = createHash("sha256").update(process.version).update(readDependencies());
   for (const path of paths.sort()) {
     const stats = statSync(path, { throwIfNoEntry: false });
     if (stats?.isFile()) hash.update(`${path}\0${stats.size}\0`).update(readFileSync(path));
@@ -29,7 +33,7 @@ export function hashCode(scope) {
 }
 
 /** Returns the ID of the current commit, or undefined if the working tree differs from it. */
-export function readCleanCommit() {
+export function readCleanCommit(): string | undefined {
   if (runGit("status", "--porcelain") !== "") return undefined;
   return runGit("rev-parse", "--short", "HEAD").trim();
 }

@@ -14,7 +14,8 @@ import {
 } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { hashCode } from "./code-hash.ts";
+import { hashCode, type Scope } from "./code-hash.ts";
+import type { Step } from "./long-steps.ts";
 
 export const RESULTS_FOLDER = "dist/test-long";
 /** How long the processes of a step have to clean up before they are killed. */
@@ -22,36 +23,54 @@ const CLEAN_UP_MS = 15_000;
 const POLL_MS = 50;
 const DETAIL_LINES_MAX = 15;
 
-export const logOf = (name) => join(RESULTS_FOLDER, `${name}.log`);
-const resultFileOf = (name) => join(RESULTS_FOLDER, `${name}.json`);
+export const OUTCOMES = ["passed", "failed", "skipped", "pending"] as const;
+
+/** A step that is pending only has its name and its outcome. */
+export interface Result {
+  readonly name: string;
+  readonly outcome: (typeof OUTCOMES)[number];
+  /** Lines that say what has failed or was skipped. */
+  readonly details?: readonly string[];
+  readonly seed?: number;
+  readonly code_hash?: string;
+  readonly took_s?: number;
+  readonly ended?: string;
+  /** The path of the file with the step's output. */
+  readonly log?: string;
+}
+
+export interface RunOptions {
+  readonly seed: number;
+  readonly signal: AbortSignal;
+}
+
+export const logOf = (name: string) => join(RESULTS_FOLDER, `${name}.log`);
+const resultFileOf = (name: string) => join(RESULTS_FOLDER, `${name}.json`);
 
 /**
- * Returns each step's `name` and its `outcome`: "passed", "failed", "skipped" or "pending". Unless
- * the step is pending, the result also has its `seed`, `took_s`, the time at which it `ended`, the
- * path of its `log`, its `code_hash`, and lines with the `details` of what failed or was skipped.
- *
- * A step that has passed is pending again once the code changes. A failure stays until the step is
- * repeated, so that its seed isn't lost.
+ * A step that has passed is pending again once the code in its scope changes. A failure stays until
+ * the step is repeated, so that its seed isn't lost.
  */
-export function readResults(steps) {
-  const hashes = { product: hashCode("product"), everything: hashCode("everything") };
+export function readResults(steps: readonly Step[]): Result[] {
+  const hashes = new Map<Scope, string>();
 
-  return steps.map(({ name, scope = "product" }) => {
-    const pending = { name, outcome: "pending" };
+  return steps.map(({ name, scope }) => {
+    const pending = { name, outcome: "pending" } as const;
     if (!existsSync(resultFileOf(name))) return pending;
 
-    const result = JSON.parse(readFileSync(resultFileOf(name), "utf8"));
-    return result.code_hash === hashes[scope] || result.outcome === "failed" ? result : pending;
+    const result: Result = JSON.parse(readFileSync(resultFileOf(name), "utf8"));
+    if (result.outcome === "failed") return result;
+    return result.code_hash === hashes.getOrInsertComputed(scope, hashCode) ? result : pending;
   });
 }
 
-export function forgetResult(name) {
+export function forgetResult(name: string): void {
   rmSync(resultFileOf(name), { force: true });
 }
 
 /** Runs a step and saves its result. If `signal` aborts, it stops the step and saves no result. */
-export async function runStep(step, { seed, signal }) {
-  const { name, program = process.execPath, args, env, scope = "product" } = step;
+export async function runStep(step: Step, { seed, signal }: RunOptions): Promise<void> {
+  const { name, scope } = step;
   const log = logOf(name);
   const problemsFile = resolve(RESULTS_FOLDER, `${name}.problems`);
   mkdirSync(dirname(log), { recursive: true });
@@ -60,8 +79,8 @@ export async function runStep(step, { seed, signal }) {
 
   const codeHash = hashCode(scope);
   const startedMs = performance.now();
-  const variables = { ...process.env, SEED: String(seed), FAILURES_FILE: problemsFile, ...env };
-  const code = await runInGroup(program, args, { env: variables, log, signal });
+  const env = { ...process.env, SEED: String(seed), FAILURES_FILE: problemsFile, ...step.env };
+  const code = await runInGroup({ ...step, env }, signal);
   const problems = readLines(problemsFile).slice(0, DETAIL_LINES_MAX);
   rmSync(problemsFile);
   if (signal.aborted) return;
@@ -78,20 +97,24 @@ export async function runStep(step, { seed, signal }) {
 }
 
 /** A step counts as skipped as soon as one of its tests is, so that "passed" hides nothing. */
-function decideOutcome(code, problems, log) {
+function decideOutcome(
+  code: number | null,
+  problems: readonly string[],
+  log: string,
+): Pick<Result, "outcome" | "details"> {
   if (problems.length > 0) return { outcome: code === 0 ? "skipped" : "failed", details: problems };
   if (code === 0) return { outcome: "passed", details: [] };
   return { outcome: "failed", details: readLines(log).slice(-DETAIL_LINES_MAX) };
 }
 
 /** Renaming the file ensures that a killed run never leaves half a result. */
-function saveResult(result) {
+function saveResult(result: Result): void {
   const path = resultFileOf(result.name);
   writeFileSync(`${path}.new`, JSON.stringify(result));
   renameSync(`${path}.new`, path);
 }
 
-function readLines(path) {
+function readLines(path: string): string[] {
   return readFileSync(path, "utf8")
     .split("\n")
     .filter((line) => line !== "");
@@ -101,10 +124,10 @@ function readLines(path) {
  * Runs a program in its own process group, and returns its exit code. The whole group is stopped
  * afterwards, so that nodes that a failed test has left behind can't disturb the next step.
  */
-async function runInGroup(program, args, { env, log, signal }) {
-  const output = openSync(log, "w");
-  const stdio = ["ignore", output, output];
-  const child = spawn(program, args, { env, stdio, detached: true });
+async function runInGroup(step: Step, signal: AbortSignal): Promise<number | null> {
+  const { name, program = process.execPath, args, env } = step;
+  const output = openSync(logOf(name), "w");
+  const child = spawn(program, args, { env, stdio: ["ignore", output, output], detached: true });
   closeSync(output);
 
   try {
@@ -113,11 +136,11 @@ async function runInGroup(program, args, { env, log, signal }) {
     if (!signal.aborted) throw error;
   }
 
-  await stopGroup(child.pid);
+  if (child.pid !== undefined) await stopGroup(child.pid);
   return child.exitCode;
 }
 
-async function stopGroup(pid) {
+async function stopGroup(pid: number): Promise<void> {
   const deadlineMs = performance.now() + CLEAN_UP_MS;
   signalGroup(pid, "SIGINT");
   while (signalGroup(pid, 0) && performance.now() < deadlineMs) await sleep(POLL_MS);
@@ -125,7 +148,7 @@ async function stopGroup(pid) {
 }
 
 /** Returns false if the group has no processes left. */
-function signalGroup(pid, signal) {
+function signalGroup(pid: number, signal: NodeJS.Signals | 0): boolean {
   try {
     return process.kill(-pid, signal);
   } catch {
