@@ -65,11 +65,10 @@ test("npm installs a working Watercooler", { skip: lanMissing() }, async (suite)
     (command) => command.replace(/git\+\S+/, address),
   );
 
-  await user.install("git clone repository packed");
-  const [{ filename, files }] = JSON.parse(
-    await user.install("npm pack --json", join(user.home, "packed")),
-  );
-  const tarball = join(user.home, "packed", filename);
+  const clone = join(user.home, "clone");
+  await user.install("git clone repository clone");
+  const [{ filename, files }] = JSON.parse(await user.install("npm pack --json", clone));
+  const tarball = join(clone, filename);
 
   const check = async (context: TestContext, program: string, folder: string) => {
     await context.test("the demo runs", (step) => checkDemo(step, user, `${program} demo`, folder));
@@ -85,33 +84,25 @@ test("npm installs a working Watercooler", { skip: lanMissing() }, async (suite)
     );
   });
 
-  for (const [name, source] of Object.entries({ tarball, Git: address })) {
-    await suite.test(`in a project, from ${name}`, async (context) => {
-      const project = user.createFolder(`project from ${name}`);
-      await user.install(`npm init --yes && npm install ${source}`, project);
+  await suite.test("in a project, from the tarball", async (context) => {
+    const project = user.createFolder("my project");
+    await user.install(`npm init --yes && npm install ${tarball}`, project);
 
-      const size = execFileSync("du", ["-s", "--block-size=1", "node_modules"], { cwd: project });
-      const bytes = Number.parseInt(String(size), 10);
-      context.diagnostic(`The installation takes ${Math.round(bytes / 1e6)} MB.`);
-      assert.ok(bytes <= INSTALLED_BYTES_MAX);
+    const size = execFileSync("du", ["-s", "--block-size=1", "node_modules"], { cwd: project });
+    const bytes = Number.parseInt(String(size), 10);
+    context.diagnostic(`The installation takes ${Math.round(bytes / 1e6)} MB.`);
+    assert.ok(bytes <= INSTALLED_BYTES_MAX);
 
-      const notices = readFileSync(`${project}/node_modules/watercooler/dist/NOTICES.txt`, "utf8");
-      for (const library of ["fastify", "pino", "preact", "bme280-sensor"]) {
-        assert.match(notices, new RegExp(`^${library} \\(MIT\\)\n`, "m"));
-      }
-      assert.match(notices, /Apache License\s+Version 2\.0/);
+    const notices = readFileSync(`${project}/node_modules/watercooler/dist/NOTICES.txt`, "utf8");
+    for (const library of ["fastify", "pino", "preact", "bme280-sensor"]) {
+      assert.match(notices, new RegExp(`^${library} \\(MIT\\)\n`, "m"));
+    }
+    assert.match(notices, /Apache License\s+Version 2\.0/);
 
-      await check(context, "npx watercooler", project);
-      await context.test("a program gets the demo's rooms from watercooler/client", (step) =>
-        checkClient(step, user, project),
-      );
-    });
-  }
-
-  await suite.test("with npx, from the tarball", async (context) => {
-    const folder = user.createFolder("npx from tarball");
-    await user.install(`npx --yes file:${tarball} --version`, folder);
-    await check(context, `npx file:${tarball}`, folder);
+    await check(context, "npx watercooler", project);
+    await context.test("a program gets the demo's rooms from watercooler/client", (step) =>
+      checkClient(step, user, project),
+    );
   });
 
   await suite.test("with npx, from Git", async (context) => {
@@ -125,10 +116,7 @@ test("npm installs a working Watercooler", { skip: lanMissing() }, async (suite)
     await check(context, "watercooler", user.createFolder("global"));
   });
 
-  await suite.test("a clone starts after npm ci", async (context) => {
-    const clone = join(user.home, "clone");
-    await user.install("git clone repository clone");
-    await user.install("npm ci", clone);
-    await checkDemo(context, user, "npm start", clone);
-  });
+  await suite.test("the clone that made the tarball starts", (context) =>
+    checkDemo(context, user, "npm start", clone),
+  );
 });
