@@ -14,7 +14,7 @@ export async function checkSeed(seed: number): Promise<void> {
   const outcome = await playSequence(steps);
   if (outcome.faults.length === 0) return;
 
-  const repeat = `To repeat this sequence, run: MODEL_SEEDS=${seed} npm test -- --long life-cycle/edits`;
+  const repeat = `To repeat this sequence, run: MODEL_SEEDS=${seed} node --test test/office/life-cycle/edits.long.test.ts`;
   assert.fail(`${repeat}\n${describe(await shrink(steps, outcome))}`);
 }
 

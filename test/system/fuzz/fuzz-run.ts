@@ -76,7 +76,7 @@ export async function fuzz(target: FuzzTarget, plan: FuzzPlan): Promise<FuzzFigu
     slowestMs = Math.max(slowestMs, await feed(target, input, replay, plan.msMax));
   };
   for (const { name, bytes } of plan.only === undefined ? corpus : []) {
-    await one(bytes, `npm test -- fuzz (corpus file ${name})`);
+    await one(bytes, `node --test test/system/fuzz/fuzz.slow.test.ts (corpus file ${name})`);
   }
   const first = plan.only ?? 0;
   const last = plan.only === undefined ? plan.count : plan.only + 1;

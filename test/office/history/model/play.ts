@@ -25,7 +25,7 @@ const STEPS_MINUTES = [7, 11, 19, 23, 41, 67, 190, 610, 1_500];
 export async function checkHistory(seed: number): Promise<void> {
   const cleanUps: (() => Promise<void>)[] = [];
   const office = new PlayedOffice({ after: (cleanUp) => cleanUps.push(cleanUp) }, seed);
-  const repeat = `To repeat this history, run: MODEL_SEEDS=${seed} npm test -- --long history/model`;
+  const repeat = `To repeat this history, run: MODEL_SEEDS=${seed} node --test test/office/history/model/history.long.test.ts`;
 
   try {
     await setUp(office, seed);
