@@ -28,7 +28,7 @@ interface Ranked {
  */
 export function inOrder<T extends Ranked>(problems: readonly T[]): readonly T[] {
   // Reversing the list makes the first problem with each ID win.
-  const byId = new Map(problems.toReversed().map((problem) => [problem.id, problem]));
+  const byId = new Map([...problems].reverse().map((problem) => [problem.id, problem]));
 
   return [...byId.values()].sort(
     (left, right) =>

@@ -218,7 +218,7 @@ export type HostDocument = v.InferOutput<typeof hostSchema>;
 /** Sorts hosts by `first_seen`, the latest first. */
 export function newestFirst(hosts: readonly HostDocument[]): readonly HostDocument[] {
   const firstMs = ({ first_seen }: HostDocument) => Date.parse(first_seen ?? "") || 0;
-  return hosts.toSorted((left, right) => firstMs(right) - firstMs(left));
+  return [...hosts].sort((left, right) => firstMs(right) - firstMs(left));
 }
 
 /** One of the office's networks. Two networks with the same range are listed separately. */
