@@ -1,6 +1,5 @@
 // Builds a stored history directly, because recording a year of readings would take too long.
 
-import { groupBy } from "#base/group-by";
 import { DAY_MS, MINUTE_MS, type Millis } from "#base/time/time";
 import { bucketOf, toSteps } from "#office/history/storage/bucket";
 import type { HistoryBatch, NumberedSeries } from "#office/history/storage/file-port";
@@ -25,7 +24,7 @@ export function pastSeries(
       const atMs = fromMs + step * HOLD_MS;
       return bucketOf(atMs, toSteps(name.kind, valueAt(atMs)));
     });
-    const spans = groupBy(rollUp(readings, tier), ({ atMs }) => spanStart(tier, atMs));
+    const spans = Map.groupBy(rollUp(readings, tier), ({ atMs }) => spanStart(tier, atMs));
     return [...spans].map(([startMs, buckets]) => {
       const body = encodeSegment({ series: name, tier, startMs, holdMs: HOLD_MS, buckets });
       return { series: number, tier, startMs, seal: "sealed" as const, hash: hash(body), body };

@@ -1,7 +1,6 @@
 // Reads and prints a room's working hours.
 
 import { EXIT, ExitError } from "#base/exit";
-import { groupBy } from "#base/group-by";
 import { WEEKDAYS, type Weekday, type WrittenHours } from "#base/time/week";
 import { terminalFormats } from "./format.ts";
 
@@ -29,7 +28,7 @@ function parseDays(text: string): Partial<WrittenHours> {
 
 /** Returns each of a week's different hours, with the days on which they apply. */
 export function describeHours(week: Readonly<Record<string, string>>): string {
-  const groups = [...groupBy(WEEKDAYS, (day) => week[day] ?? "closed")];
+  const groups = [...Map.groupBy(WEEKDAYS, (day) => week[day] ?? "closed")];
   const formats = terminalFormats("LC_TIME");
   return groups.map(([hours, days]) => `${formats.hours(hours)} ${describeDays(days)}`).join("; ");
 }

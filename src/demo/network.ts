@@ -2,7 +2,6 @@
 // sent. All addresses come from the ranges reserved for documentation (RFC 5737, RFC 7042), except
 // that some MAC addresses have the bit set that marks them as private.
 
-import { groupBy } from "#base/group-by";
 import { DAY_MS, HOUR_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { Neighbour } from "#firmware-bridge/network/arp-table";
 import type { LocalNetworks, OwnAddress } from "#firmware-bridge/network/port";
@@ -126,7 +125,7 @@ export function rememberHosts(context: NodeContext, plan: NetworkPlan): void {
   const lastDay = Math.floor(nowMs / DAY_MS);
   const ids = [SUBNET, ...allHosts(plan).map(({ mac }) => mac)];
   // The table has a row for the subnets, and groups hosts by the last digit of their MAC address.
-  for (const [group, groupIds] of groupBy(ids, (id) =>
+  for (const [group, groupIds] of Map.groupBy(ids, (id) =>
     id === SUBNET ? "subnets" : id.slice(-1),
   )) {
     const sightings = groupIds.map((id) => ({ id, firstWallMs: firstSeenMs(id), lastDay }));

@@ -13,9 +13,7 @@
 import { createHash } from "node:crypto";
 import { setImmediate as letEventsRun } from "node:timers/promises";
 import { toHex } from "#base/bytes/bytes";
-import { groupBy } from "#base/group-by";
 import { silentLog } from "#base/log";
-import { getOrCreate } from "#base/maps";
 import { isBooleanKind } from "#base/readings/kind";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
 import { encodeManifest } from "#office/history/exchange/manifest";
@@ -92,7 +90,7 @@ export async function writeSeries(
     series.push({ number, name });
 
     const store = (tier: Tier, holdMs: Millis, buckets: readonly Bucket[]) => {
-      for (const [start, inSpan] of groupBy(buckets, ({ atMs }) => spanStart(tier, atMs))) {
+      for (const [start, inSpan] of Map.groupBy(buckets, ({ atMs }) => spanStart(tier, atMs))) {
         const body = encodeSegment({ series: name, tier, startMs: start, holdMs, buckets: inSpan });
         const span = { origin, tier, startMs: start };
         segments.push({ ...span, series: number, seal: "sealed", hash: sha256(body), body });
@@ -127,7 +125,9 @@ function listVerified(segments: readonly (SegmentRow & SpanId)[]): readonly Hash
   const manifests = new Map<string, SpanId & { readonly parts: Uint8Array[] }>();
   for (const { origin, tier, startMs, hash } of segments) {
     const key = `${origin} ${tier} ${startMs}`;
-    getOrCreate(manifests, key, () => ({ origin, tier, startMs, parts: [] })).parts.push(hash);
+    manifests
+      .getOrInsertComputed(key, () => ({ origin, tier, startMs, parts: [] }))
+      .parts.push(hash);
   }
 
   return [...manifests.values()].map((manifest) => ({

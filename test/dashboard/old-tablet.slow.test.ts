@@ -25,6 +25,11 @@ test("charts work on a tablet from 2020 whose clock is two days ahead", {
       Reflect.deleteProperty(prototype, "at");
     Reflect.deleteProperty(String.prototype, "replaceAll");
     Reflect.deleteProperty(Object, "hasOwn");
+    for (const name of ["findLast", "toReversed", "toSorted"])
+      Reflect.deleteProperty(Array.prototype, name);
+    Reflect.deleteProperty(Map, "groupBy");
+    Reflect.deleteProperty(Map.prototype, "getOrInsertComputed");
+    Reflect.deleteProperty(globalThis, "Temporal");
     for (const name of ["any", "withResolvers"]) Reflect.deleteProperty(Promise, name);
     for (const name of ["abort", "any", "timeout"]) Reflect.deleteProperty(AbortSignal, name);
     Reflect.deleteProperty(AbortSignal.prototype, "throwIfAborted");

@@ -3,7 +3,6 @@ import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { hostname } from "node:os";
 import { join } from "node:path";
-import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
 import { silentLog } from "#base/log";
 import { SeededRandom } from "#base/random";
@@ -139,7 +138,7 @@ function createRows(series: number, name: GeneratedSeries, firstMs: Millis, endM
     const { from = "raw" } = PLANS[tier];
     buckets = older.concat(rollUpSorted(PackedBuckets.of(buckets), from, tier));
 
-    for (const [startMs, inSpan] of groupBy(buckets, ({ atMs }) => spanStart(tier, atMs))) {
+    for (const [startMs, inSpan] of Map.groupBy(buckets, ({ atMs }) => spanStart(tier, atMs))) {
       if (startMs === openMs) continue;
 
       const holdMs = READING_EVERY_MS;
@@ -175,7 +174,7 @@ function createBuckets(
 function hashSpans(origin: NodeId, tier: Tier, rows: readonly SegmentRow[]) {
   const inTier = rows.filter((row) => row.tier === tier);
 
-  return [...groupBy(inTier, ({ startMs }) => startMs)].map(([startMs, inSpan]) => {
+  return [...Map.groupBy(inTier, ({ startMs }) => startMs)].map(([startMs, inSpan]) => {
     const parts = inSpan.map(({ hash }) => hash);
     const hash = sha256(encodeManifest({ origin, tier, startMs, parts }));
     return { index: startMs / PLANS[tier].spanMs, hash };

@@ -4,7 +4,6 @@
 // scanner also remembers the "new senders", which are supported sensors that haven't been added to
 // the office yet.
 
-import { getOrCreate } from "#base/maps";
 import type { Diagnosis } from "#base/problems/diagnosis";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { SensorDeps } from "../sensors/sensor.ts";
@@ -43,7 +42,7 @@ const scanners = new WeakMap<Radio, Scanner>();
 
 /** Returns the radio's shared scanner, creating it on first use. */
 export function scannerOf(radio: Radio, deps: SensorDeps): Scanner {
-  return getOrCreate(scanners, radio, () => new Scanner(radio, deps));
+  return scanners.getOrInsertComputed(radio, () => new Scanner(radio, deps));
 }
 
 /** Decodes each packet once. The radio only listens while there are followers, or during a scan. */

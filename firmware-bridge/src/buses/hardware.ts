@@ -1,7 +1,6 @@
 // Bundles a machine's buses into one object. Drivers receive this object instead of opening
 // hardware themselves, so that tests and the demo can substitute an emulated board.
 
-import { getOrCreate } from "#base/maps";
 import type { Timers } from "#base/time/timers";
 import { BluezRadio } from "../bluetooth/bluez.ts";
 import type { Radio } from "../bluetooth/radio.ts";
@@ -51,7 +50,7 @@ export function createHardware(timers: Timers): Hardware {
   const openBus = (number: number) =>
     new I2cQueue({ number, wire: new LinuxI2cBus(number), timers, budget });
   return {
-    i2c: (number) => getOrCreate(buses, number, () => openBus(number)),
+    i2c: (number) => buses.getOrInsertComputed(number, () => openBus(number)),
     openLine,
     files,
     air: {},

@@ -1,7 +1,6 @@
 // An emulated Raspberry Pi header, with I2C bus 1 and GPIO pins. The demo and the tests run the
 // real scan and the real drivers on it. It needs neither root nor a native module.
 
-import { getOrCreate } from "#base/maps";
 import type { Clock } from "#base/time/time";
 import type { Hardware } from "../buses/hardware.ts";
 import type { SensorFiles } from "../buses/sysfs/port.ts";
@@ -39,7 +38,7 @@ export class EmulatedBoard {
 
   readonly hardware: Hardware = {
     isEmulated: true,
-    i2c: (number) => getOrCreate(this.buses, number, () => new EmulatedI2cBus(number)),
+    i2c: (number) => this.buses.getOrInsertComputed(number, () => new EmulatedI2cBus(number)),
     openLine: (request, events) => this.pins.openInput(request, events),
     openOutputLine: (request) => this.pins.openOutput(request),
     files: FILES,

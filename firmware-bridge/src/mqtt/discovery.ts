@@ -9,7 +9,6 @@
 // but only subscribe to the state topics of devices that have a follower.
 
 import type { BrokerText, DeviceBroker } from "#base/device-broker";
-import { groupBy } from "#base/group-by";
 import { diagnose } from "#base/problems/diagnoses";
 import { DiagnosisError } from "#base/problems/diagnosis";
 import type { Fault } from "#base/problems/fault";
@@ -167,7 +166,7 @@ export class MqttDiscovery {
   private routes(): Routes {
     if (this.knownRoutes !== undefined) return this.knownRoutes;
 
-    const followers = groupBy(this.followers, ({ id }) => id);
+    const followers = Map.groupBy(this.followers, ({ id }) => id);
     const starts = COMPONENTS.map((component) => `${this.prefix}${component}/+`);
     const topics = new Set(starts.flatMap((start) => [`${start}/config`, `${start}/+/config`]));
     for (const topic of OPTION_TOPICS) topics.add(`${this.prefix}${topic}`);

@@ -2,7 +2,6 @@
 // temperature and a dew point. The user's choice wins. Otherwise, we look for the main channel by
 // its name, and ask the user if that is ambiguous.
 
-import { groupBy } from "#base/group-by";
 import { isKind, isRoomKind, isSlowKind, type Kind } from "#base/readings/kind";
 
 /** The `channels` setting, which has the name of the chosen channel for each kind. */
@@ -66,7 +65,7 @@ export function pickChannels<T extends NamedChannel>(
 ) {
   const picked: T[] = [];
   const choices: ChannelChoice[] = [];
-  for (const [kind, siblings] of groupBy(channels, (channel): string => channel.kind)) {
+  for (const [kind, siblings] of Map.groupBy(channels, (channel): string => channel.kind)) {
     const readable = siblings.filter(({ isUnread }) => !isUnread);
     if (!isKind(kind) || readable.length === 0) continue;
 

@@ -1,6 +1,5 @@
 // Shares a limited number of connections fairly among clients.
 
-import { groupBy } from "#base/group-by";
 import type { Client } from "./clients.ts";
 
 /**
@@ -61,7 +60,7 @@ export class Quotas {
     // First count the places of each client (`key`). If that finds no one to evict, count them for
     // each IPv6 network, which catches a computer that uses another address for each connection.
     for (const field of ["key", "network"] as const) {
-      const shares = groupBy(places, ({ client }) => client[field]);
+      const shares = Map.groupBy(places, ({ client }) => client[field]);
       const newcomerPlaces = shares.get(newcomer[field]) ?? [];
       const largest = [...shares.values()].reduce(longerOf);
 

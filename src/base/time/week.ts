@@ -2,7 +2,6 @@
 // on the time zone of this machine. `wallMs` is always a Unix time in milliseconds.
 
 import { Temporal } from "temporal-polyfill";
-import { getOrCreate } from "../maps.ts";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "./time.ts";
 
 /**
@@ -89,7 +88,7 @@ function cachedOffsetMs(zone: string, wallMs: Millis): Millis {
   if (cached.zone !== zone) cached = { zone, offsets: new Map() };
   const { offsets } = cached;
   const quarter = Math.floor(wallMs / QUARTER_MS);
-  return getOrCreate(offsets, quarter, () => {
+  return offsets.getOrInsertComputed(quarter, () => {
     if (offsets.size >= OFFSETS_MAX) offsets.clear();
     return lookUpOffsetMs(zone, quarter * QUARTER_MS) ?? 0;
   });

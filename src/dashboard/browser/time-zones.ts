@@ -5,7 +5,8 @@
  * Safari before 15.4, can't list all zones, so they only offer that zone, UTC and their own.
  */
 export function listTimeZones(selected: string | undefined): string[] {
-  const known = Intl.supportedValuesOf?.("timeZone") ?? [
+  const intl: typeof Intl & { supportedValuesOf?(key: "timeZone"): string[] } = Intl;
+  const known = intl.supportedValuesOf?.("timeZone") ?? [
     new Intl.DateTimeFormat().resolvedOptions().timeZone,
   ];
   return [...new Set([selected || "UTC", "UTC", ...known])];

@@ -6,7 +6,6 @@
 
 import type { TFunction } from "i18next";
 import { useState } from "preact/hooks";
-import { groupBy } from "#base/group-by";
 import { ACTUATOR_KINDS } from "#base/readings/actuator";
 import type { ActuatorDocument, SwitchEventDocument } from "#office/control/schemas";
 import { actuatorPath } from "#office/control/shared/actuator-path";
@@ -68,7 +67,7 @@ function groupByRoom(actuators: LiveOffice["actuators"]): ReadonlyMap<string, Ac
   );
 
   return new Map(
-    [...groupBy(sorted, ({ room }) => room)].map(([room, next]) => {
+    [...Map.groupBy(sorted, ({ room }) => room)].map(([room, next]) => {
       const before = latestByRoom.get(room);
       const isSame =
         before?.length === next.length &&

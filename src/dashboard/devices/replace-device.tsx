@@ -2,7 +2,6 @@
 // called its "successor".
 
 import { useState } from "preact/hooks";
-import { groupBy } from "#base/group-by";
 import type { DeviceDocument } from "#office/devices/schemas";
 import type { DependentDocument } from "#office/references/schemas";
 import { withQuery } from "../browser/address.ts";
@@ -87,7 +86,7 @@ export function ReplaceDevice({ device, devices, proposed, close }: Props) {
 /** Lists the devices in `room` first. Devices that share a room and a name also show their IDs. */
 function listOptions(devices: readonly DeviceDocument[], room: string): readonly Option[] {
   const labelOf = (device: DeviceDocument) => `${roomName(device.room)}: ${device.name}`;
-  const byLabel = groupBy(devices, labelOf);
+  const byLabel = Map.groupBy(devices, labelOf);
   return [...devices]
     .sort(
       (left, right) =>

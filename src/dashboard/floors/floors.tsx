@@ -1,7 +1,6 @@
 // Groups rooms by building and floor, for headings and table filters.
 
 import type { TFunction } from "i18next";
-import { groupBy } from "#base/group-by";
 import { oncePer } from "#base/once-per";
 import type { RoomDocument } from "#office/rooms/schemas";
 import { floorKey } from "#office/rooms/shared/floor-key";
@@ -26,7 +25,7 @@ export interface Floor {
 
 /** Groups rooms by floor, sorted by building, floor and name. Rooms without a floor come last. */
 export function floorsOf(allRooms: Iterable<Room>, t: TFunction<"common">): readonly Floor[] {
-  const floors = groupBy(allRooms, floorKey);
+  const floors = Map.groupBy(allRooms, floorKey);
   const byName = (left: Room, right: Room) =>
     compareNames(roomName(left.room), roomName(right.room));
   return [...floors]
@@ -59,7 +58,7 @@ interface PlaceChoice {
 
 /** Returns a choice for each floor, and for each building that has several. */
 export function listPlaces(floors: readonly Floor[]): readonly PlaceChoice[] {
-  const buildings = groupBy(floors, ({ rooms }) => rooms[0]?.building ?? "");
+  const buildings = Map.groupBy(floors, ({ rooms }) => rooms[0]?.building ?? "");
   return [...buildings].flatMap(([building, buildingFloors]): PlaceChoice[] => {
     const floorChoices = buildingFloors.map(({ key, title }) => ({
       value: key || NO_FLOOR,

@@ -1,5 +1,6 @@
 // The script of the manual's pages. scripts/manual/layout.ts writes the elements that it uses.
 
+import "../browser/old-browser.ts";
 import { loadChoices } from "../browser/preferences.ts";
 import { startSearch } from "./search-box.ts";
 

@@ -2,7 +2,6 @@
 
 import type { ComponentChildren, RefObject } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
-import { groupBy } from "#base/group-by";
 import type { NodeDocument } from "#office/nodes/schemas";
 import { trueLast } from "../browser/sorting.ts";
 import type { LiveOffice } from "../connection/office.ts";
@@ -37,7 +36,7 @@ export function MeshFloors({ pis, connections, rooms, actionOf }: Props) {
   const paths = useConnectionPaths(container, selectedId, neighbours);
 
   // Pis without a floor or a building have the title "", and come last.
-  const floors = [...groupBy(pis, ({ pi }) => floorTitle(rooms.get(pi.room), t))].sort(
+  const floors = [...Map.groupBy(pis, ({ pi }) => floorTitle(rooms.get(pi.room), t))].sort(
     ([left], [right]) => trueLast(left === "", right === "") || compareNames(left, right),
   );
 

@@ -2,7 +2,6 @@
 // and group people.
 
 import type { TFunction } from "i18next";
-import { groupBy } from "#base/group-by";
 import { isUnknownHost } from "#office/network/shared/unknown-host";
 import type { PersonDocument } from "#office/people/schemas";
 import { withQuery } from "../browser/address.ts";
@@ -39,7 +38,7 @@ export function sortedPeople(office: LiveOffice): readonly PersonDocument[] {
  * Returns `[building, people]` pairs, sorted by building. People without one are last, under "".
  */
 export function byBuilding(people: readonly PersonDocument[]) {
-  return [...groupBy(people, ({ building = "" }) => building)].sort(
+  return [...Map.groupBy(people, ({ building = "" }) => building)].sort(
     ([left], [right]) => trueLast(left === "", right === "") || compareNames(left, right),
   );
 }
@@ -47,7 +46,7 @@ export function byBuilding(people: readonly PersonDocument[]) {
 /** Returns the comma-separated names of the people in each room, by room key. */
 export function peopleByRoom(office: LiveOffice): ReadonlyMap<string, string> {
   const inside = sortedPeople(office).filter((person) => person.in);
-  const rooms = [...groupBy(inside, ({ room = "" }) => room)];
+  const rooms = [...Map.groupBy(inside, ({ room = "" }) => room)];
   return new Map(
     rooms.map(([room, group]) => [room, group.map(({ person }) => person).join(", ")]),
   );

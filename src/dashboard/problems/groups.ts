@@ -1,6 +1,5 @@
 // Collapses many alerts of the same type, such as twelve low batteries, into one row of a list.
 
-import { groupBy } from "#base/group-by";
 import type { AlertDocument } from "#office/alerts/schemas";
 
 /** The smallest group. It's quicker to read fewer problems than to expand a group of them. */
@@ -20,7 +19,7 @@ export function toSingleGroup(alert: AlertDocument): ProblemGroup {
 
 /** Combines similar alerts into a group if there are enough. The types keep their order. */
 export function groupSimilar(alerts: readonly AlertDocument[]): readonly ProblemGroup[] {
-  return [...groupBy(alerts, findGroupKey)].flatMap(([key, similar]) => {
+  return [...Map.groupBy(alerts, findGroupKey)].flatMap(([key, similar]) => {
     const first = similar[0];
     return first && similar.length >= GROUP_MIN
       ? { key, first, alerts: similar }

@@ -5,7 +5,6 @@
 
 import { createContext } from "preact";
 import { useContext, useMemo } from "preact/hooks";
-import { groupBy } from "#base/group-by";
 import { optionalText } from "#base/language/optional-text";
 import { isOfType } from "#base/problems/fault";
 import { inOrder, isFor, type ProblemAudience } from "#base/problems/order";
@@ -37,7 +36,7 @@ const NONE: ProblemList = [];
 
 function problemsFor(reader: ProblemAudience, problems: ProblemList): ReaderProblems {
   const all = inOrder(problems.filter((problem) => isFor(reader, problem)));
-  const byRoom = groupBy(
+  const byRoom = Map.groupBy(
     all.flatMap((alert) => listRooms(alert).map((room) => ({ room, alert }))),
     ({ room }) => room,
   );
@@ -47,7 +46,7 @@ function problemsFor(reader: ProblemAudience, problems: ProblemList): ReaderProb
 
   // A device's own page says how the device is affected, even if the cause lies elsewhere.
   const parts = all.flatMap((alert) => withEffects(alert).map((part) => ({ ...alert, ...part })));
-  const bySubject = groupBy(parts, ({ subject }) => `${subject.kind}/${subject.id}`);
+  const bySubject = Map.groupBy(parts, ({ subject }) => `${subject.kind}/${subject.id}`);
   return {
     all,
     inRoom: (room) => inRooms.get(room) ?? NONE,
@@ -90,7 +89,7 @@ export function titleOf(problem: Problem, { settings }: Locale): string {
 export function listRuleMessages(problems: ProblemList, locale: Locale): readonly string[] {
   const alerts = problems.filter((problem) => isOfType(problem, "rule"));
   // `figures` holds an alert's details: the rule's message (`say`), and the reading's kind and value.
-  const byMessage = groupBy(alerts, ({ figures }) =>
+  const byMessage = Map.groupBy(alerts, ({ figures }) =>
     messageIn(locale.settings.language, String(figures.say)),
   );
 
@@ -117,7 +116,7 @@ function writeReading(alert: Problem, { format }: Locale): string | undefined {
  * "2 Pis are offline".
  */
 export function titlesOf(problems: ProblemList, locale: Locale): readonly string[] {
-  const titles = [...groupBy(problems, ({ type }) => type)].flatMap(([type, similar]) => {
+  const titles = [...Map.groupBy(problems, ({ type }) => type)].flatMap(([type, similar]) => {
     const count = similar.length;
     const sharedTitle = count > 1 && optionalText(locale.t, "severalProblems", type, { count });
     return sharedTitle || similar.map((problem) => titleOf(problem, locale));

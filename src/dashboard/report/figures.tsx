@@ -1,6 +1,5 @@
 // The numbers in a report: the office's totals, its heat map, and the table of rooms.
 
-import { groupBy } from "#base/group-by";
 import type { ReportDocument, ReportFigures } from "#office/report/schemas";
 import { hasSeveralFloors } from "#office/rooms/shared/floor-key";
 import { useQueryChoice } from "../browser/address.ts";
@@ -87,7 +86,7 @@ export function Figures({ report, presentRooms }: FiguresProps) {
     .sort((a, b) => rank(b) - rank(a) || compareNames(a.name, b.name));
   // Only group by floor when sorting by name, because a ranking should compare all rooms.
   const hasFloors = order === "name" && hasSeveralFloors(rooms);
-  const byFloor = groupBy(rooms, (room) => (hasFloors ? floorTitle(room, tCommon) : ""));
+  const byFloor = Map.groupBy(rooms, (room) => (hasFloors ? floorTitle(room, tCommon) : ""));
   const floorTotals = new Map(report.floors.map((floor) => [floorTitle(floor, tCommon), floor]));
   // Rooms without a floor have the title "", and come last.
   const floorTitles = [...byFloor.keys()].sort((a, b) => trueLast(!a, !b) || compareNames(a, b));

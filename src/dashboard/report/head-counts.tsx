@@ -1,6 +1,5 @@
 // Shows the highest number of people on each day as a calendar, so that weekdays can be compared.
 
-import { groupBy } from "#base/group-by";
 import { localTime, WEEKDAYS } from "#base/time/week";
 import type { ReportDocument, ReportHeadCounts } from "#office/report/schemas";
 import { useLocale, useTexts } from "../texts/locale.ts";
@@ -36,7 +35,7 @@ function Calendar({ days, title }: CalendarProps) {
   const highest = Math.max(1, ...days.map(({ people }) => people ?? 0));
   const firstWeekday = localTime("UTC", Date.parse(days[0]?.date ?? "")).weekday;
   const placed = days.map((day, index) => ({ ...day, position: firstWeekday + index }));
-  const weeks = groupBy(placed, ({ position }) => Math.floor(position / WEEKDAYS.length));
+  const weeks = Map.groupBy(placed, ({ position }) => Math.floor(position / WEEKDAYS.length));
 
   return (
     <table>

@@ -1,7 +1,6 @@
 // The report's heat maps, which show when rooms are in use. Each row is a day of the week, and each
 // column is an hour.
 
-import { groupBy } from "#base/group-by";
 import type { ReportFigures } from "#office/report/schemas";
 import { useLocale, useTexts } from "../texts/locale.ts";
 
@@ -43,7 +42,7 @@ export function HeatMap({ figures, hours, weekdays }: HeatMapProps) {
   const cells = figures.heat_map.flatMap((day, y) =>
     hours.map((hour, x) => ({ x, y, share: day[hour] ?? null })),
   );
-  const shades = groupBy(cells, ({ share }) =>
+  const shades = Map.groupBy(cells, ({ share }) =>
     share === null ? NO_DATA : Math.ceil(share * SHADES),
   );
 

@@ -4,7 +4,6 @@
 // A track holds the readings of one kind from one sensor.
 
 import { setTimeout as delay } from "node:timers/promises";
-import { groupBy } from "#base/group-by";
 import { isHistoryKind } from "#base/readings/kind";
 import { SECOND_MS } from "#base/time/time";
 import type { ImportDocument } from "#office/history/schemas";
@@ -86,7 +85,7 @@ export async function playRecording(
 
 /** Returns the tracks that a Pi plays. Rooms are assigned to the Pis in turn, and never split. */
 function tracksOn(pi: DemoPi, pis: readonly DemoPi[], { tracks }: Recording): readonly Track[] {
-  const rooms = [...groupBy(tracks, ({ sensor }) => sensor.room).values()];
+  const rooms = [...Map.groupBy(tracks, ({ sensor }) => sensor.room).values()];
   return rooms.filter((_, index) => pis[index % pis.length] === pi).flat();
 }
 

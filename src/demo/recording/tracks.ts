@@ -1,7 +1,6 @@
 // The demo can play back a recording, which consists of files of past readings. This file organises
 // those readings into tracks, one for each sensor and kind of reading.
 
-import { groupBy } from "#base/group-by";
 import type { TimedValues } from "#base/readings/files/points";
 import { joinSeries, type SeriesPart } from "#base/readings/files/series";
 import { hasUnit } from "#base/readings/files/units";
@@ -32,8 +31,8 @@ export interface Track extends TimedValues {
 export function tracksOf(parts: readonly SeriesPart[]): readonly Track[] {
   const tracks: Track[] = [];
   const ids: string[] = [];
-  for (const [roomName, inRoom] of groupBy(joinSeries(parts), ({ room }) => room)) {
-    for (const [name, sensorSeries] of groupBy(inRoom, ({ sensor }) => sensor)) {
+  for (const [roomName, inRoom] of Map.groupBy(joinSeries(parts), ({ room }) => room)) {
+    for (const [name, sensorSeries] of Map.groupBy(inRoom, ({ sensor }) => sensor)) {
       const sensor = { id: numberedId(name, ids), name, room: roomKey(roomName), roomName };
       ids.push(sensor.id);
       tracks.push(...sensorSeries.map((series) => ({ ...series, sensor })));

@@ -4,7 +4,6 @@
 // A problem's "subject" is the thing that has the problem, such as a Pi, a device or a room.
 
 import type { TFunction } from "i18next";
-import { groupBy } from "#base/group-by";
 import type { Catalogues } from "#base/language/catalogues";
 import { fromCelsius } from "#base/language/degrees";
 import { Formats } from "#base/language/formats";
@@ -186,7 +185,7 @@ export class AlertText {
       return `${subject.name} (${labelOf(rooms.get(room) ?? { room })})`;
     };
 
-    const lines = [...groupBy(items, ({ text }) => text)].map(([text, group]) => {
+    const lines = [...Map.groupBy(items, ({ text }) => text)].map(([text, group]) => {
       const [floor, ...others] = new Set(group.map(({ room }) => rooms.get(room)?.floor));
       const isOneFloor = floor && others.length === 0 && group.length > 1;
       const names = this.truncate([...new Set(group.map(nameSubject))], NAMES_PER_LINE_MAX).join(

@@ -3,7 +3,6 @@
 // The history of alerts is the outbox. Any episode of a rule that has no receipt in the log is still
 // to be sent, however old it is.
 
-import { groupBy } from "#base/group-by";
 import { oncePer } from "#base/once-per";
 import { isOfType } from "#base/problems/fault";
 import type { Severity } from "#base/problems/order";
@@ -95,7 +94,7 @@ export function hasUndelivered(situations: readonly Situation[]): boolean {
       .flatMap(([, episodes]) => selectUnsent(episodes, situation.sent))
       .filter((episode) => wantsEpisode(situation, outbox, episode)),
   );
-  return [...groupBy(waiting, (episode) => episode)].some(
+  return [...Map.groupBy(waiting, (episode) => episode)].some(
     ([episode, { length }]) =>
       length ===
       outboxes.filter(({ situation, outbox }) => wantsEpisode(situation, outbox, episode)).length,
@@ -111,7 +110,7 @@ function buildOutbox({ episodes, severity }: Situation): Outbox {
     receipts += rows.length;
     return receipts <= RECEIPTS_MAX;
   });
-  return groupBy(fitting.reverse(), ({ alert }) => alert.id);
+  return Map.groupBy(fitting.reverse(), ({ alert }) => alert.id);
 }
 
 /** A destination doesn't want an episode that has ended before its delay had passed. */

@@ -7,7 +7,6 @@
 
 import { createHash } from "node:crypto";
 import type { Answer } from "dns-packet";
-import { groupBy } from "#base/group-by";
 import { type Address, addressOf, type NodeId, parseAddress, parseNodeId } from "#base/id";
 import { oncePer } from "#base/once-per";
 import { ADDRESSES_MAX } from "../protocol/overlay/parameters.ts";
@@ -142,7 +141,7 @@ export function advertisedNodesIn(
   const others: OtherMesh[] = [];
   if (records.length > RECORDS_MAX) return { nodes, others, malformed: 1 };
 
-  const byName = groupBy(records, ({ name }) => lower(name));
+  const byName = Map.groupBy(records, ({ name }) => lower(name));
   for (const [name, instanceRecords] of byName) {
     const text = instanceRecords.find(({ type }) => type === "TXT");
     if (text === undefined || !name.endsWith(`.${SERVICE_TYPE}`)) continue;
@@ -178,7 +177,7 @@ export function serversIn(
 ): readonly AnnouncedServer[] {
   // Index and cache the lookups, because many records can share one long TXT record, or one host
   // with many addresses.
-  const byName = groupBy(records, ({ type, name }) => `${type} ${lower(name)}`);
+  const byName = Map.groupBy(records, ({ type, name }) => `${type} ${lower(name)}`);
   const macIn = oncePer((text: Answer) => ({ mac: pairsOf(contentOf(text)).get("mac") }));
 
   return records.flatMap((record) => {

@@ -2,7 +2,6 @@
 // paused thermostat of a broken thermometer, is an "effect", and becomes part of its cause's alert.
 
 import { cutToBytes } from "#base/bytes/bytes";
-import { groupBy } from "#base/group-by";
 import { deleteWhere } from "#base/maps";
 import { isOfType } from "#base/problems/fault";
 import { inOrder, isFor } from "#base/problems/order";
@@ -42,7 +41,7 @@ export class Causes {
       return [...chain].at(-1) ?? problem;
     };
 
-    const alerts = [...groupBy(problems, findRoot)].map(([root, related]) =>
+    const alerts = [...Map.groupBy(problems, findRoot)].map(([root, related]) =>
       combine(root, related),
     );
     this.effects = alerts.flatMap(({ effects = [] }) => effects);

@@ -5,7 +5,6 @@
 // check. Listing also has a side effect: `recorder.note` remembers when each alert was first seen.
 // Only `recorder.record` writes starts and ends to the history.
 
-import { groupBy } from "#base/group-by";
 import type { Audience } from "#base/problems/audience";
 import { isOfType } from "#base/problems/fault";
 import { inOrder, type Severity } from "#base/problems/order";
@@ -246,7 +245,10 @@ export class Alerts implements Service {
   metrics(_scope: MetricScope, reader: Audience): readonly Metric[] {
     const all = this.list().filter((alert) => isShownTo(reader, alert));
     const samples = [
-      ...groupBy(all, (problem) => `${problem.type} ${problem.severity} ${problem.room}`).values(),
+      ...Map.groupBy(
+        all,
+        (problem) => `${problem.type} ${problem.severity} ${problem.room}`,
+      ).values(),
     ].map((group) => {
       const { type = "", severity = "", room = "" } = group[0] ?? {};
       return { labels: { type, severity, room }, value: group.length };

@@ -4,7 +4,6 @@
 // the other Pis who is fetching each feed, and whether that works.
 
 import { equalBytes, toHex, utf8 } from "#base/bytes/bytes";
-import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
 import { codesOf, type Diagnosis, englishOf } from "#base/problems/diagnosis";
 import { TRANSIENT_MS } from "#base/problems/problem-types";
@@ -121,7 +120,7 @@ export class FeedFetcher implements Service {
    */
   readonly calendars = ofTables([calendarTable, bookingsTable], (replica) => {
     const rows = bookingsTable.rows(replica).sort(newestFirst);
-    const byFeed = groupBy(rows, ({ key, value }) => `${key} ${value.feed}`);
+    const byFeed = Map.groupBy(rows, ({ key, value }) => `${key} ${value.feed}`);
     const calendars = calendarTable.rows(replica).map(({ key: { room }, value: address }) => {
       const feed = toHex(this.context.hash(utf8(address))).slice(0, 16);
       return [room, { room, address, feed, rows: byFeed.get(`${room} ${feed}`) ?? [] }] as const;

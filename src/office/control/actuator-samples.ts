@@ -2,7 +2,6 @@
 // heating or cooling that it does for each room, with that room's setpoint. A "sample" is the entry
 // that holds the latest readings under one sensor key.
 
-import { groupBy } from "#base/group-by";
 import type { Switched } from "#base/readings/actuator";
 import type { Kind } from "#base/readings/kind";
 import { type Millis, SECOND_MS } from "#base/time/time";
@@ -90,7 +89,7 @@ export class ActuatorSamples {
       add("setpoint", context.use(thermostatsFeature).of(place.room)?.setpoint ?? undefined, place);
     }
 
-    for (const [sensor, sample] of groupBy(readings, (reading) => reading.sensor))
+    for (const [sensor, sample] of Map.groupBy(readings, (reading) => reading.sensor))
       writeReadings(context, sensor, sample);
   }
 

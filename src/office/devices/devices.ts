@@ -12,7 +12,6 @@
 // `ofTables` caches a function's result until one of the listed tables changes, and `oncePer`
 // caches it for each argument.
 
-import { groupBy } from "#base/group-by";
 import { type NodeId, shortId } from "#base/id";
 import { oncePer } from "#base/once-per";
 import type { Fault } from "#base/problems/fault";
@@ -80,7 +79,7 @@ export const officeDevices = ofTables(DEVICE_SOURCES, (replica): ReadonlyMap<str
       !isUsedByAdoptedDevice(discovered) &&
       !wasRemoved(replica, discovered),
   );
-  for (const claims of groupBy(automatic, ({ id }) => id).values()) {
+  for (const claims of Map.groupBy(automatic, ({ id }) => id).values()) {
     for (const discovered of claims) {
       // If two Pis claim the same 1-Wire thermometer, each gets a separate ID, so that neither can
       // take the device from the other.
@@ -216,7 +215,7 @@ export function needsOwnPi(replica: Replica, device: Device): boolean {
 
 /** Returns the Pis that have received readings for each push sensor, apart from its own Pi. */
 export const pushedPis = ofTables([pushedTable], (replica) => {
-  const byDevice = [...groupBy(pushedTable.rows(replica), ({ key }) => key)];
+  const byDevice = [...Map.groupBy(pushedTable.rows(replica), ({ key }) => key)];
   return new Map(byDevice.map(([id, rows]) => [id, rows.map(({ origin }) => origin).sort()]));
 });
 
@@ -344,7 +343,7 @@ export const hearingPis = ofTables([heardTable, ...DEVICE_SOURCES], (replica) =>
     return { key, origin, signal: isOwnPi ? NO_SIGNAL_AT_OWN_PI : NO_SIGNAL_AT_OTHER_PI };
   });
   rows.sort((left, right) => right.signal - left.signal || (left.origin < right.origin ? -1 : 1));
-  const byDevice = [...groupBy(rows, ({ key }) => key)];
+  const byDevice = [...Map.groupBy(rows, ({ key }) => key)];
   return new Map(byDevice.map(([id, deviceRows]) => [id, deviceRows.map(({ origin }) => origin)]));
 });
 
@@ -399,7 +398,7 @@ function findLampPis(
   const piOfRoom = new Map(lamps.map(({ room, pi }) => [room, pi]));
 
   const nearby = sensors.filter(({ room }) => room !== undefined && piOfRoom.has(room)).sort(byId);
-  const byPi = groupBy(nearby, ({ room }) => piOfRoom.get(room) as NodeId);
+  const byPi = Map.groupBy(nearby, ({ room }) => piOfRoom.get(room) as NodeId);
   return new Map(
     [...byPi].flatMap(([pi, piSensors]) =>
       piSensors.slice(0, SENSORS_PER_BROKER_PI).map(({ id }) => [id, pi] as const),

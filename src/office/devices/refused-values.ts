@@ -5,7 +5,6 @@
 // therefore reuse a fixed number of keys, called slots, and only add a slot while space is plentiful.
 
 import { cutToBytes } from "#base/bytes/bytes";
-import { groupBy } from "#base/group-by";
 import { DIAGNOSIS_BYTES_MAX } from "#base/problems/diagnoses";
 import { codesOf, englishOf } from "#base/problems/diagnosis";
 import { isKind } from "#base/readings/kind";
@@ -75,7 +74,7 @@ const latestRows = ofTables([refusedValueTable], (replica) => {
   rows.sort((left, right) => left.entry.stamp.wallMs - right.entry.stamp.wallMs);
 
   const latest = new Map(rows.map((row) => [row.value.subject, row]));
-  return groupBy([...latest.values()], (row) => deviceOfSensor(row.value.subject));
+  return Map.groupBy([...latest.values()], (row) => deviceOfSensor(row.value.subject));
 });
 
 /** Adds a device's latest refusal of each kind. They quote its messages, so they aren't public. */

@@ -4,7 +4,6 @@
 // The readings themselves stay encoded in their entries. A Pi therefore keeps no objects for
 // readings that nobody asks for, and reading one room only decodes that room's entries.
 
-import { getOrCreate } from "#base/maps";
 import { isHistoryKind, type Kind } from "#base/readings/kind";
 import { isSameList } from "#base/same-list";
 import { type Millis, SECOND_MS } from "#base/time/time";
@@ -135,7 +134,7 @@ export class SampleIndex {
       // Some kinds are only recorded in the history, and never shown for a room.
       const shown = sample.channels.filter(({ kind }) => !isHistoryKind(kind));
       for (const room of new Set(shown.map((channel) => roomOfReading(channel, device)))) {
-        getOrCreate(byRoom, room, () => []).push(sample);
+        byRoom.getOrInsertComputed(room, () => []).push(sample);
       }
     }
     return { all, byRoom, devices };

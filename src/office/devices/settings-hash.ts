@@ -8,7 +8,6 @@
 // and a new topic or pin doesn't dry the floor. The state carries its device's generation instead,
 // so that a later device with the same ID doesn't inherit it.
 
-import { getOrCreate } from "#base/maps";
 import { oncePer } from "#base/once-per";
 import { isAlarmKind, type Kind } from "#base/readings/kind";
 import { pickUnits } from "#base/readings/lines/field-value";
@@ -70,7 +69,7 @@ const knownHashes = oncePer((_: SensorConfig) => new Map<Kind, number>());
 export function hashSettings(config: SensorConfig, kind: Kind): number | undefined {
   if (isAlarmKind(kind)) return undefined;
 
-  return getOrCreate(knownHashes(config), kind, () => {
+  return knownHashes(config).getOrInsertComputed(kind, () => {
     const text = JSON.stringify(pickSettings(config, kind));
     return Number.parseInt(hashOf(text), 36) % HASH_LIMIT;
   });

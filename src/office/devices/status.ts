@@ -6,7 +6,6 @@
 // fail over. `heardTable` holds the signal and battery level that each Pi receives. A "retired" Pi
 // has been removed from the office.
 
-import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
 import { diagnosisOfFault, type Fault, fault, isOfType } from "#base/problems/fault";
 import { type Problem, type ProblemSubject, problemOf } from "#base/problems/problem";
@@ -62,7 +61,7 @@ export function deviceDocuments(
 ): readonly DeviceDocument[] {
   const { replica } = devices.context;
   const states = deviceStates(devices, selected);
-  const byDevice = groupBy(readings, ({ sensorKey }) => deviceOfSensor(sensorKey));
+  const byDevice = Map.groupBy(readings, ({ sensorKey }) => deviceOfSensor(sensorKey));
   const broker = findBrokerPlace(devices.context);
   return states.map(({ device, room, server, failure, shownFault, reception }) => {
     const { id, name, role, pi, config, isAdopted } = device;
@@ -104,7 +103,7 @@ function judgeReadings({ role }: Device, readings: readonly LatestReading[] = []
 
 /** Lists the kinds without any fresh reading. A device can have several sensors of one kind. */
 function listStaleKinds(readings: readonly LatestReading[] = []): Kind[] {
-  return [...groupBy(readings, ({ kind }) => kind)]
+  return [...Map.groupBy(readings, ({ kind }) => kind)]
     .filter(([, ofKind]) => ofKind.every(({ stale }) => stale))
     .map(([kind]) => kind)
     .sort(compareKinds);

@@ -4,7 +4,6 @@
 // A sensor has one mean and one range for the whole step. Its mean is used in each of its parts. Its
 // range is only used in the longest one, because that is where its peaks are most likely to be.
 
-import { getOrCreate } from "#base/maps";
 import { MINUTE_MS, type Millis } from "#base/time/time";
 import { combinedColumn } from "../rooms/room-rule.ts";
 import type { Figures } from "./figures.ts";
@@ -128,7 +127,7 @@ function listTurns<T extends Line>(axis: Axis, lines: readonly T[], group: Group
   for (const { index, atMs, change } of edges.sort((left, right) => left.atMs - right.atMs)) {
     const toMs = Math.min(atMs, axis.toMs);
     if (toMs > fromMs) {
-      const company = getOrCreate(companies, open.join(), createCompany);
+      const company = companies.getOrInsertComputed(open.join(), createCompany);
       if (company.lines.length > 0) turns.push({ fromMs, toMs, company });
       fromMs = toMs;
     }

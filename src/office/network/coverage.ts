@@ -11,7 +11,6 @@
 //
 // A Pi is "working" in a subnet if it is online, and its role is neither "deaf" nor "left".
 
-import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
 import type { Millis } from "#base/time/time";
 import type { NodeContext } from "#mesh/node-context";
@@ -37,7 +36,7 @@ export const membersBySubnet = ofTables(
       .rows(replica)
       .map(({ origin, key, value }) => ({ ...value, pi: origin, subnet: key }))
       .sort((left, right) => compareTexts(left.pi, right.pi));
-    return groupBy(members, ({ subnet }) => subnet);
+    return Map.groupBy(members, ({ subnet }) => subnet);
   },
 );
 

@@ -9,7 +9,6 @@
 // the map (`lastDay`). The records are divided into groups, and each group is stored as the
 // `sightings` of one row.
 
-import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
 import type { Service } from "#base/service";
 import { CLOCK_SET_S, DAY_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
@@ -79,7 +78,7 @@ export class HostMemory implements Service {
     // If there are too many keepers, those with the lowest IDs stay. The others delete each of
     // their rows once a remaining keeper has the same records.
     const keepersReplacingSelf = keepers.indexOf(self) >= KEEPERS ? keepers.slice(0, KEEPERS) : [];
-    const groups = groupBy(this.collectRecords(), groupOf);
+    const groups = Map.groupBy(this.collectRecords(), groupOf);
 
     // At midnight, `lastDay` changes in every group. To avoid a burst of writes, only one group per
     // update is rewritten for that reason.

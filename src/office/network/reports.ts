@@ -1,7 +1,6 @@
 // Reads what the Pis have reported about hosts from the replica, and removes invalid values. Both
 // the MAC-to-IP map and the scanner work from these reports.
 
-import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
 import { oncePer } from "#base/once-per";
 import { visibleText } from "#base/text/visible-text";
@@ -44,7 +43,7 @@ export const reportsByMac = ofTables(
       stamp: entry.stamp,
       heardMs,
     }));
-    return groupBy(reports.sort(latestFirst), ({ mac }) => mac);
+    return Map.groupBy(reports.sort(latestFirst), ({ mac }) => mac);
   },
 );
 

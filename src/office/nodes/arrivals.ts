@@ -1,7 +1,6 @@
 // Works out which Pi was the first to use a name or a room. This decides, for example, which Pi
 // keeps a name that several Pis have.
 
-import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
 import type { BareNode } from "#feature/feature";
 import { compareTexts } from "#mesh/protocol/crdt/lattice";
@@ -31,6 +30,6 @@ export function arrivalsOf(office: Office): Arrivals {
     return [...new Set([names, name, room].flat())].map((nameOrRoom) => ({ nameOrRoom, origin }));
   });
 
-  const byName = [...groupBy(uses, ({ nameOrRoom }) => nameOrRoom)];
+  const byName = [...Map.groupBy(uses, ({ nameOrRoom }) => nameOrRoom)];
   return new Map(byName.map(([name, nameUses]) => [name, nameUses.map(({ origin }) => origin)]));
 }

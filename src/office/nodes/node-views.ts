@@ -5,7 +5,6 @@
 // rows by their "origin", which is the node that wrote them, so an `OriginState` is all the data
 // from one node. A node is "silent" once it has been offline for longer than a restart takes.
 
-import { groupBy } from "#base/group-by";
 import type { Address } from "#base/id";
 import { type NodeId, parseAddress } from "#base/id";
 import { oncePer } from "#base/once-per";
@@ -198,7 +197,7 @@ function nodeNames(
   );
 
   const running = [...names.keys()].filter((id) => !silent.has(id));
-  const holders = groupBy(running, (id) => nodeName(replica, id));
+  const holders = Map.groupBy(running, (id) => nodeName(replica, id));
   for (const [name, ids] of holders) {
     if (ids.length < 2) continue;
 

@@ -2,7 +2,6 @@
 // offline, with the faults that each Pi publishes about itself. A fault says what is wrong. A
 // problem is a fault together with its subject, which here is a Pi or the whole office.
 
-import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
 import { type Fault, fault } from "#base/problems/fault";
 import { type Problem, problemId, problemOf, THE_OFFICE } from "#base/problems/problem";
@@ -39,7 +38,7 @@ export function piProblems(
   };
 
   const problems = pis.flatMap((pi) => faultsOf(pi).map((piFault) => problemAt(pi, piFault)));
-  return [...groupBy(problems, ({ id }) => id).values()].flatMap(mergeReports);
+  return [...Map.groupBy(problems, ({ id }) => id).values()].flatMap(mergeReports);
 }
 
 /** Turns a Pi's fault into a problem of that Pi or, depending on its type, of the office. */

@@ -3,7 +3,6 @@
 // This only works if rooms or floors have their own networks. On a shared network, any Pi can see
 // any host, so the room stays unknown.
 
-import { groupBy } from "#base/group-by";
 import { type NodeId, splitAddress } from "#base/id";
 import { firstAddress, isInSubnet, isLinkLocal } from "#base/ip";
 import type { NodeContext } from "#mesh/node-context";
@@ -36,7 +35,7 @@ export function withRooms(
   // the subnet, such as "10.0.0.0/24". The role "left" means that the Pi is no longer in it.
   const rows = subnetTable.rows(replica).filter(({ value }) => value.role !== "left");
   const subnetsByNode = new Map(
-    [...groupBy(rows, ({ origin }) => origin)].map(([pi, piRows]) => [
+    [...Map.groupBy(rows, ({ origin }) => origin)].map(([pi, piRows]) => [
       pi,
       piRows.map(({ key }) => key),
     ]),

@@ -4,7 +4,6 @@
 // A host's `stay` is its latest visit, from its arrival (`sinceWallMs`) until it was last seen
 // (`seenWallMs`). Its `reason` is only set if its state is unknown, and says why.
 
-import { groupBy } from "#base/group-by";
 import type { Millis } from "#base/time/time";
 import { instant } from "#feature/fields";
 import type { HostView } from "../network/mac-to-ip-map.ts";
@@ -17,7 +16,7 @@ export function personDocuments(
   awayAfterMs: Millis,
 ): readonly PersonDocument[] {
   const owned = hosts.filter(({ mac }) => owners.has(mac));
-  return [...groupBy(owned, ({ mac }) => owners.get(mac) ?? "")]
+  return [...Map.groupBy(owned, ({ mac }) => owners.get(mac) ?? "")]
     .sort(([left], [right]) => (left < right ? -1 : 1))
     .map(([person, personHosts]) => ({
       person,

@@ -1,7 +1,6 @@
 // A layout says what the office has and where it is, without any values. Requirements are checked
 // against a layout, which is either the present one or a predicted one (see `prediction.ts`).
 
-import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
 import type { CustomMeasurement } from "#base/readings/custom-kind";
 import type { Kind } from "#base/readings/kind";
@@ -53,9 +52,9 @@ export function indexLayout(contents: Contents): Layout {
     ...contents,
     roomKeys: new Set(rooms.map(({ room }) => room)),
     deviceById: new Map(devices.map((device) => [device.id, device])),
-    devicesByRoom: groupBy(devices, ({ room }) => room),
-    channelsByDevice: groupBy(channels, ({ sensor }) => deviceOfSensor(sensor)),
-    channelsByRoom: groupBy(channels, ({ room }) => room),
+    devicesByRoom: Map.groupBy(devices, ({ room }) => room),
+    channelsByDevice: Map.groupBy(channels, ({ sensor }) => deviceOfSensor(sensor)),
+    channelsByRoom: Map.groupBy(channels, ({ room }) => room),
   };
 }
 

@@ -1,7 +1,6 @@
 // Says what some changes would affect, by comparing the present layout with the predicted one.
 
 import type { Change } from "#base/change";
-import { groupBy } from "#base/group-by";
 import type { Dependent, User } from "#feature/reference";
 import { listUsers } from "./declared.ts";
 import type { Layout, OfficeLayout } from "./layout.ts";
@@ -34,7 +33,7 @@ export function previewChanges(
   ];
 
   // Something can be both a part and a user, or have several rows. Its first effect counts.
-  const byDependent = groupBy(effects, ({ type, id }) => `${type}/${id}`);
+  const byDependent = Map.groupBy(effects, ({ type, id }) => `${type}/${id}`);
   return [...byDependent.values()].flatMap((own) => own.slice(0, 1));
 }
 

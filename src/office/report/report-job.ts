@@ -7,7 +7,6 @@
 // How a day is counted never depends on the requested period, because `Terms.select` chooses the
 // settings for each day. Each minute has bit flags, and the `KNOWN` flags say what was measured.
 
-import { groupBy } from "#base/group-by";
 import { oncePer } from "#base/once-per";
 import { refusal } from "#base/problems/refusals";
 import type { Kind } from "#base/readings/kind";
@@ -282,7 +281,7 @@ export class ReportJob {
     await this.cache.giveWay();
     const isMeasured = [...rooms.keys()].some(({ source }) => source === "measured");
     const hasFloors = rows.some(({ floor }) => floor !== null);
-    const floors = groupBy(rooms, ([{ building = "", floor = "" }]) => `${building}\n${floor}`);
+    const floors = Map.groupBy(rooms, ([{ building = "", floor = "" }]) => `${building}\n${floor}`);
     this.document = {
       ...this.document,
       progress: null,

@@ -6,7 +6,6 @@
 // such settings, so it uses the current ones. `Terms.select` makes this choice for all readers.
 
 import * as v from "valibot";
-import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
 import { oncePer } from "#base/once-per";
 import type { Kind } from "#base/readings/kind";
@@ -346,7 +345,7 @@ export function ruleFrom(term: TermValue<"sensors">, kind: Kind): RoomRule {
  * under that Pi's ID.
  */
 const devicesByPlace = oncePer((devices: ReturnType<typeof officeDevices>) =>
-  groupBy(devices.values(), ({ room, pi }): string => room ?? pi),
+  Map.groupBy(devices.values(), ({ room, pi }): string => room ?? pi),
 );
 
 function keyOf(term: Term, room: string): string {

@@ -3,7 +3,6 @@
 // `setting-history.ts`).
 
 import { many, nested, record, text, uint } from "#base/bytes/tlv";
-import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
 import { DAY_MS, type Millis, WALL_MS_MAX } from "#base/time/time";
 import type { NodeContext } from "#mesh/node-context";
@@ -57,7 +56,7 @@ export const settingHistoryTable = singleWriterTable({
  * is cached until the table changes.
  */
 export const termChanges = ofTables([settingHistoryTable], (replica) => {
-  const byKey = groupBy(settingHistoryTable.rows(replica), ({ key }) => key);
+  const byKey = Map.groupBy(settingHistoryTable.rows(replica), ({ key }) => key);
   const changes = new Map<string, readonly TermChange[]>();
   for (const [key, rows] of byKey)
     changes.set(key, mergeChanges(rows.flatMap((r) => r.value.changes)));

@@ -7,7 +7,6 @@
 // A "run" lasts from one start of this process to its end. `quietMs` is the time since the last
 // passage.
 
-import { getOrCreate } from "#base/maps";
 import { limitFault } from "#base/problems/fault";
 import type { Passage } from "#base/readings/passage";
 import type { Reading } from "#base/readings/reading";
@@ -158,7 +157,7 @@ export class DoorCounter implements Service {
 
   private tallyOf(door: Door): Tally {
     const key = passagesTable.entryKey(door);
-    return getOrCreate(this.tallies, key, (): Tally => {
+    return this.tallies.getOrInsertComputed(key, (): Tally => {
       const former = passagesTable.get(this.context.replica, this.context.self, door) ?? NOBODY;
       return { former, counted: NOBODY, state: "carried" };
     });

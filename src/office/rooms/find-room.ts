@@ -3,8 +3,6 @@
 // middle of a question. A room's place is its building and floor, and namesakes are rooms that
 // have the same name.
 
-import { groupBy } from "#base/group-by";
-import { getOrCreate } from "#base/maps";
 import { oncePer } from "#base/once-per";
 import { editDistance } from "#base/text/edit-distance";
 import { keyOfTypedName, roomKey } from "#base/text/room-name";
@@ -98,8 +96,8 @@ export class RoomFinder {
 
   constructor(rooms: readonly KnownRoom[]) {
     this.names = rooms.flatMap(namesOf);
-    this.byName = groupBy(rooms, currentName);
-    this.byKey = groupBy(rooms, (room) => namesOf(room)[0]?.text ?? "");
+    this.byName = Map.groupBy(rooms, currentName);
+    this.byKey = Map.groupBy(rooms, (room) => namesOf(room)[0]?.text ?? "");
     this.hasNamesakes = this.byName.size < rooms.length;
   }
 
@@ -189,7 +187,7 @@ export class RoomFinder {
     // Cache the distances, because many names begin with the same words.
     const distances = new Map<string, number>();
     const editsTo = (prefix: string) =>
-      getOrCreate(distances, prefix, () => editDistance(text, prefix));
+      distances.getOrInsertComputed(prefix, () => editDistance(text, prefix));
 
     for (const name of this.names) {
       // Only compare the prefixes that have at least as many words as the text, and a similar

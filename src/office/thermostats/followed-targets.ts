@@ -1,6 +1,5 @@
 // Finds out which of a room's targets have an effect, because something acts on them.
 
-import { groupBy } from "#base/group-by";
 import type { Kind } from "#base/readings/kind";
 import type { Rule } from "#config/shared/rule";
 import type { Replica } from "#mesh/protocol/replica/replica";
@@ -21,7 +20,7 @@ const actuatorsByRoom = ofTables([...DEVICE_SOURCES, nodeTable], (replica) => {
       kind: config.kind,
       room: room ?? nodeRoom(replica, pi),
     }));
-  return groupBy(actuators, ({ room }) => room);
+  return Map.groupBy(actuators, ({ room }) => room);
 });
 
 /**

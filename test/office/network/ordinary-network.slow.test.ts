@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { isDeepStrictEqual } from "node:util";
-import { groupBy } from "#base/group-by";
 import { isInSubnet, isIpv4, isLinkLocal } from "#base/ip";
 import type { HostDocument, SubnetDocument } from "#office/network/schemas";
 import type { PersonDocument } from "#office/people/schemas";
@@ -43,7 +42,7 @@ function mapOf(pi: Host): readonly string[] {
 
 /** Checks that the broadcasts are one paced sweep, and then stay within the budget. */
 function assertOneSweep(broadcasts: readonly Probe[], addressCount: number): void {
-  const firsts = [...groupBy(broadcasts, ({ ip }) => ip).values()].map(
+  const firsts = [...Map.groupBy(broadcasts, ({ ip }) => ip).values()].map(
     ([first]) => first?.atMs ?? 0,
   );
   assert.equal(firsts.length, addressCount, "each address is asked");
@@ -58,7 +57,7 @@ function assertOneSweep(broadcasts: readonly Probe[], addressCount: number): voi
 
   const endMs = Math.max(...firsts);
   const during = broadcasts.filter(({ atMs }) => atMs < endMs);
-  for (const [ip, tries] of groupBy(during, (probe) => probe.ip)) {
+  for (const [ip, tries] of Map.groupBy(during, (probe) => probe.ip)) {
     assert.ok(tries.length <= KERNEL.tries, `${tries.length} broadcasts for ${ip}`);
   }
 
@@ -142,7 +141,7 @@ test("Pis find the hosts and phones of an ordinary network without flooding it",
   const broadcasts = probes.filter(
     ({ kind, ip }) => kind === "broadcast" && !partners.includes(ip),
   );
-  const bySender = groupBy(broadcasts, ({ fromMac }) => fromMac);
+  const bySender = Map.groupBy(broadcasts, ({ fromMac }) => fromMac);
   const senders = pis.filter((pi) => bySender.has(pi.mac())).map(({ name }) => name);
   assert.deepEqual(senders, [scanner.name], "only the scanner asks for hosts");
   assertOneSweep(bySender.get(scanner.mac()) ?? [], 254 - partners.length);

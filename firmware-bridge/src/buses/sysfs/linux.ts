@@ -1,7 +1,6 @@
 // Implements `SensorFiles` for this machine, with timeouts and a limit on concurrent reads.
 
 import { readdir, readFile, realpath } from "node:fs/promises";
-import { getOrCreate } from "#base/maps";
 import { diagnose } from "#base/problems/diagnoses";
 import { withDeadline } from "#base/time/deadline";
 import { SECOND_MS } from "#base/time/time";
@@ -55,7 +54,7 @@ export class LinuxFiles implements SensorFiles {
 
   read(path: string): Promise<string> {
     const forget = () => this.pendingReads.delete(path);
-    return getOrCreate(this.pendingReads, path, () => this.start(path, forget));
+    return this.pendingReads.getOrInsertComputed(path, () => this.start(path, forget));
   }
 
   /** Starts a read. Calls `forget` once the kernel responds, even if that is after the timeout. */

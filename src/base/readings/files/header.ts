@@ -1,6 +1,5 @@
 // Examines the first rows of a CSV file to find its headings, and the columns that hold the time.
 
-import { groupBy } from "../../group-by.ts";
 import type { NamedColumns } from "./corrections.ts";
 import { UnreadableFile } from "./reasons.ts";
 import type { CsvRow } from "./records.ts";
@@ -110,7 +109,7 @@ export function timeTextOf(
 /** The largest group of rows that have the same length, and a time in the same column. */
 function findDataRows(rows: readonly CsvRow[]): readonly CsvRow[] {
   const timed = rows.filter(({ cells }) => cells.some(isTime));
-  const groups = groupBy(timed, ({ cells }) => `${cells.length} ${cells.findIndex(isTime)}`);
+  const groups = Map.groupBy(timed, ({ cells }) => `${cells.length} ${cells.findIndex(isTime)}`);
   return [...groups.values()].sort((left, right) => right.length - left.length)[0] ?? [];
 }
 

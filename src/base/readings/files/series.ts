@@ -1,6 +1,5 @@
 // Joins the readings from imported CSV files into one sorted series for each room, sensor and kind.
 
-import { groupBy } from "../../group-by.ts";
 import { roomKey } from "../../text/room-name.ts";
 import { DAY_MS, MINUTE_MS, type Millis } from "../../time/time.ts";
 import { type Kind, propertiesOf } from "../kind.ts";
@@ -38,10 +37,10 @@ export interface FileSeries extends SeriesPart {
  */
 export function joinSeries(parts: readonly SeriesPart[]): readonly FileSeries[] {
   const series: FileSeries[] = [];
-  for (const inRoom of groupBy(parts, ({ room }) => roomKey(room)).values()) {
+  for (const inRoom of Map.groupBy(parts, ({ room }) => roomKey(room)).values()) {
     const room = inRoom[0]?.room ?? "";
-    for (const [sensor, ofSensor] of groupBy(inRoom, (part) => nameSensor(room, part))) {
-      for (const [kind, ofKind] of groupBy(ofSensor, (part) => part.kind)) {
+    for (const [sensor, ofSensor] of Map.groupBy(inRoom, (part) => nameSensor(room, part))) {
+      for (const [kind, ofKind] of Map.groupBy(ofSensor, (part) => part.kind)) {
         // Some files only log a state, such as an open door, when it changes. `repeatLoggedStates`
         // fills the time between those changes with readings.
         const points = repeatLoggedStates(kind, combineTimes(kind, concatenate(ofKind)));

@@ -4,7 +4,6 @@
 // `DateOrderFinder` looks for clues in the rest of the file. And a local time occurs twice when
 // summer time ends, which `TimeReader` reports for its caller to resolve.
 
-import { getOrCreate } from "../../maps.ts";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../time/time.ts";
 import { zonedText } from "../../time/zoned-text.ts";
 
@@ -233,7 +232,7 @@ export class TimeReader {
     if (this.zone === "UTC") return 0;
 
     const quarter = Math.floor(atMs / QUARTER_MS);
-    return getOrCreate(this.offsets, quarter, () => {
+    return this.offsets.getOrInsertComputed(quarter, () => {
       const [date, clock] = zonedText(this.zone, quarter * QUARTER_MS).split(" ");
       return Date.parse(`${date}T${clock}Z`) - quarter * QUARTER_MS;
     });

@@ -13,9 +13,7 @@
 // An entry that exceeds the weight limit or a budget is deferred. This means that we drop it for
 // now, and the regular sync between neighbours (anti-entropy) fetches it again later.
 
-import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
-import { getOrCreate } from "#base/maps";
 import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { TokenBucket } from "#base/token-bucket";
 import type { Entry } from "../replica/entry.ts";
@@ -132,7 +130,7 @@ export class EntryIntake {
     const groups =
       message.type === "delta"
         ? [[message.origin, message.entries.map((entry) => ({ entry, round: 0 }))] as const]
-        : [...groupBy(message.broadcasts, ({ entry }) => entry.origin)];
+        : [...Map.groupBy(message.broadcasts, ({ entry }) => entry.origin)];
 
     const frame: MessageProgress = { jobsLeft: groups.length, found: undefined };
     const effects = groups.flatMap(([origin, broadcasts]) =>
@@ -450,7 +448,7 @@ class OriginBudgets {
   }
 
   private budgetOf(origin: NodeId): Budget {
-    return getOrCreate(this.budgets, origin, () => ({
+    return this.budgets.getOrInsertComputed(origin, () => ({
       entries: new TokenBucket(ORIGIN_ENTRIES_PER_SECOND, ORIGIN_ENTRIES_BURST),
       bytes: new TokenBucket(ORIGIN_BYTES_PER_SECOND, ORIGIN_BYTES_BURST),
       deferredMs: Number.NEGATIVE_INFINITY,

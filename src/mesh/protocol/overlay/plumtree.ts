@@ -9,7 +9,7 @@
 // between an entry's announcement and its arrival.
 
 import type { NodeId } from "#base/id";
-import { getOrCreate, setNewest } from "#base/maps";
+import { setNewest } from "#base/maps";
 import { jittered, type Random } from "#base/random";
 import { type Millis, SECOND_MS } from "#base/time/time";
 import type { Dot, Entry } from "../replica/entry.ts";
@@ -122,7 +122,7 @@ export class Plumtree {
     const nextRound = Math.min(round + 1, ROUND_MAX);
     for (const peer of this.eager) {
       if (peer === from) continue;
-      getOrCreate(this.pushes, peer, () => []).push({ entry, round: nextRound });
+      this.pushes.getOrInsertComputed(peer, () => []).push({ entry, round: nextRound });
     }
 
     const announcement = { origin, dot, round: nextRound };

@@ -1,6 +1,5 @@
 // Dispatches the replica's change notifications, which tables use to invalidate their caches.
 
-import { getOrCreate } from "#base/maps";
 import { tableNameOf } from "./keys-by-table.ts";
 
 /** A set of entry keys to watch, such as the keys that affect the rows of a table. */
@@ -43,7 +42,7 @@ export class KeyListeners {
   }
 
   private ofTable(name: string): readonly KeyListener[] {
-    return getOrCreate(this.byTable, name, () => {
+    return this.byTable.getOrInsertComputed(name, () => {
       if (this.byTable.size >= NAMES_MAX) this.byTable.clear();
       return this.all.filter((subscriber) => watches(subscriber, name));
     });

@@ -6,7 +6,6 @@
 // by its incarnation and sequence number, and dots are ordered by incarnation first. "Clones" are
 // Pis with the same identity, as after an SD card was copied.
 
-import { getOrCreate } from "#base/maps";
 import { compareDots, type Dot, NO_DOT } from "./entry.ts";
 
 /** Sequence numbers from `first` to `last`, inclusive. */
@@ -136,7 +135,7 @@ export class MergedWrites {
 
   add(incarnation: number, first: number, last: number): void {
     if (compareDots({ incarnation, seq: last }, this.upTo) <= 0) return;
-    getOrCreate(this.incarnations, incarnation, () => new Intervals()).add(first, last);
+    this.incarnations.getOrInsertComputed(incarnation, () => new Intervals()).add(first, last);
   }
 
   addAll(other: MergedWrites): void {

@@ -16,7 +16,6 @@
 
 import { compareBytes } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
-import { getOrCreate } from "#base/maps";
 import type { Millis } from "#base/time/time";
 import { parseCoverage } from "./coverage.ts";
 import { compareDots, compareWrites, type Dot, type Entry, NO_DOT, writeOf } from "./entry.ts";
@@ -442,7 +441,9 @@ export class OriginState {
   }
 
   private stateOf(incarnation: number): IncarnationState {
-    return getOrCreate(this.incarnations, incarnation, () => newIncarnation(new Intervals()));
+    return this.incarnations.getOrInsertComputed(incarnation, () =>
+      newIncarnation(new Intervals()),
+    );
   }
 
   /**

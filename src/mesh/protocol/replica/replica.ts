@@ -11,7 +11,6 @@
 
 import { concatBytes, equalBytes, utf8 } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
-import { getOrCreate } from "#base/maps";
 import { HybridClock, type Stamp } from "#base/time/hlc";
 import type { Millis } from "#base/time/time";
 import type { Dot, Entry } from "./entry.ts";
@@ -302,7 +301,7 @@ export class Replica {
    * nodes with the same entries can therefore hide different ones.
    */
   originDigest(origin: NodeId): Uint8Array {
-    return getOrCreate(this.digests, origin, () => {
+    return this.digests.getOrInsertComputed(origin, () => {
       const state = this.states.get(origin);
       const rows = state?.rows;
       const bodies = [...(rows?.keys() ?? [])].sort().map((row) => this.hashOf(rows?.get(row)));
@@ -406,7 +405,7 @@ export class Replica {
     const { origin } = state;
     this.digests.delete(origin);
     this.wholeDigest = undefined;
-    const rows = getOrCreate(this.changes, origin, () => new Set<string>());
+    const rows = this.changes.getOrInsertComputed(origin, () => new Set<string>());
     if (row !== undefined) rows.add(row);
     for (const removedRow of state.takeRemovedRows()) rows.add(removedRow);
   }

@@ -9,7 +9,6 @@
 // those with its own. Such entries can also come from a clone, which is a second process that runs
 // from a copy of this node's SD card.
 
-import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
 import type { Random } from "#base/random";
 import type { Millis } from "#base/time/time";
@@ -288,7 +287,7 @@ function mergeIncarnations(
   state: OriginState,
   isOwn: (incarnation: number) => boolean,
 ): ReadonlyMap<string, MergedValue> {
-  const byKey = groupBy(state.rows.values(), ({ entry }) => entry.key);
+  const byKey = Map.groupBy(state.rows.values(), ({ entry }) => entry.key);
   byKey.delete(INCARNATION_KEY);
   const values = new Map<string, MergedValue>();
   for (const [key, rows] of byKey) {

@@ -1,6 +1,5 @@
 // Finds the downloads of backups that administrators may need to be told about.
 
-import { groupBy } from "#base/group-by";
 import { ofTables } from "#mesh/tables/cached";
 import type { Creation } from "../tables.ts";
 import type { RecordedEvent } from "./retention.ts";
@@ -15,7 +14,7 @@ export const listBackupDownloads = ofTables([auditTable], (replica): readonly Cr
     .filter(({ key }) => key === "action/backup-download")
     .sort((left, right) => left.count - right.count || left.wallMs - right.wallMs);
 
-  return [...groupBy(oldestFirst, ({ author }) => author.id).values()]
+  return [...Map.groupBy(oldestFirst, ({ author }) => author.id).values()]
     .flatMap((events) => (events[0]?.author.kind === "token" ? events.slice(0, 1) : events))
     .map(creationOf);
 });

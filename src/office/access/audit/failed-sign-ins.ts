@@ -2,7 +2,7 @@
 // single audit event, which is updated as more arrive. Anyone can cause these events, so their
 // writes are rate-limited, and the counts lag behind during a flood.
 
-import { deleteWhere, getOrCreate } from "#base/maps";
+import { deleteWhere } from "#base/maps";
 import type { Service } from "#base/service";
 import { HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
 import { TokenBucket } from "#base/token-bucket";
@@ -63,7 +63,12 @@ export class FailedSignIns implements Service {
     deleteWhere(summaries, (summary) => last.monotonicMs - summary.last.monotonicMs > QUIET_MS);
 
     const address = summaries.has(from) || summaries.size < ADDRESSES_MAX ? from : undefined;
-    const summary = getOrCreate(summaries, address, () => ({ address, attempts: 0, name, last }));
+    const summary = summaries.getOrInsertComputed(address, () => ({
+      address,
+      attempts: 0,
+      name,
+      last,
+    }));
     summary.attempts += 1;
     summary.last = last;
     if (summary.name !== name) summary.name = undefined;

@@ -1,6 +1,5 @@
 // Lists the audit log: who did what, and through which Pi.
 
-import { groupBy } from "#base/group-by";
 import { parseJson } from "#base/text/json";
 import { isAuthenticated } from "#feature/author";
 import { instant } from "#feature/fields";
@@ -44,7 +43,7 @@ export function readAuditLog(context: NodeContext): AuditEventDocument[] {
 
   // Limit these events too, to the newest ones in each category. Authenticated authors have their
   // own groups, so that visitors can't push their changes out of the list.
-  const groups = groupBy(
+  const groups = Map.groupBy(
     unrecorded.sort(newestFirst),
     ({ key, author }) => `${categorise(context, key)} ${isAuthenticated(author)}`,
   );

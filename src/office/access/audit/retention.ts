@@ -1,7 +1,6 @@
 // Decides which audit events the office keeps. The limits apply to all Pis together, so the log is
 // equally long whether the office is administered through one Pi or through two hundred.
 
-import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
 import type { Millis } from "#base/time/time";
 import { isAuthenticated } from "#feature/author";
@@ -85,8 +84,9 @@ export function selectRetained<E extends RecordedEvent>(events: readonly E[]): E
   // A map keeps the last value for each key. An original is sorted after its copies, so it wins.
   const distinct = new Map(newestFirst.map((event) => [identifyEvent(event), event]));
 
-  return [...groupBy(distinct.values(), ({ category }) => category)].flatMap(([category, all]) =>
-    isClosed(category) ? selectNewest(all) : shareFairly(all, AUDIT_LIMITS[category]),
+  return [...Map.groupBy(distinct.values(), ({ category }) => category)].flatMap(
+    ([category, all]) =>
+      isClosed(category) ? selectNewest(all) : shareFairly(all, AUDIT_LIMITS[category]),
   );
 }
 
@@ -107,7 +107,7 @@ function selectNewest<E extends Pick<RecordedEvent, "wallMs" | "pi" | "author">>
   const newestFirst = events.toSorted(
     (left, right) => right.wallMs - left.wallMs || compareTexts(left.pi, right.pi),
   );
-  const groups = groupBy(newestFirst, ({ author }) => isAuthenticated(author));
+  const groups = Map.groupBy(newestFirst, ({ author }) => isAuthenticated(author));
   return [...groups.values()].flatMap((group) => group.slice(0, NEWEST_MAX));
 }
 

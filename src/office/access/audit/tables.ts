@@ -5,7 +5,6 @@
 // its `holder` is the Pi that stores it now.
 
 import { nested, optional, record, text, uint } from "#base/bytes/tlv";
-import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
 import { oncePer } from "#base/once-per";
 import { type Millis, WALL_MS_MAX } from "#base/time/time";
@@ -99,7 +98,7 @@ export function assignSlots(
   stored: readonly StoredEvent[],
   added: readonly RecordedEvent[],
 ): StoredEvent[] {
-  return [...groupBy(added, ({ category }) => category)].flatMap(([category, events]) => {
+  return [...Map.groupBy(added, ({ category }) => category)].flatMap(([category, events]) => {
     const existing = stored.filter((event) => event.category === category);
     const retained = new Set(selectRetained([...existing, ...events]));
     const ownEvents = existing.filter((event) => event.holder === self && retained.has(event));

@@ -2,9 +2,7 @@
 // which an alert fired. The result depends only on replicated data, so every Pi shows the same.
 // `ofTables` caches each result until `episodeTable` changes.
 
-import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
-import { getOrCreate } from "#base/maps";
 import { oncePer } from "#base/once-per";
 import type { Severity } from "#base/problems/order";
 import { type Problem, problemOf } from "#base/problems/problem";
@@ -70,7 +68,7 @@ const winningRows = ofTables([episodeTable], (replica): readonly EpisodeRow[] =>
         compareTexts(left.origin, right.origin) ||
         left.key - right.key,
     );
-  return [...groupBy(sorted, identify).values()].flatMap((versions) => versions.slice(0, 1));
+  return [...Map.groupBy(sorted, identify).values()].flatMap((versions) => versions.slice(0, 1));
 });
 
 /** The episodes that haven't ended, by the IDs of their alerts. */
@@ -83,14 +81,14 @@ export const openEpisodes = ofTables([episodeTable], (replica): ReadonlyMap<stri
     const alert = readAlert(row.value);
     if (!alert) continue;
 
-    getOrCreate(open, id, () => ({ alert, startMs, rows: [] })).rows.push(row);
+    open.getOrInsertComputed(id, () => ({ alert, startMs, rows: [] })).rows.push(row);
   }
   return open;
 });
 
 /** The resolved episodes that fit into the history, starting with the one that ended last. */
 export const resolvedEpisodes = ofTables([episodeTable], (replica): readonly ResolvedEpisode[] => {
-  const byAlert = groupBy(winningRows(replica), ({ value }) => value.id);
+  const byAlert = Map.groupBy(winningRows(replica), ({ value }) => value.id);
   const merged = [...byAlert.values()].flatMap((rows) =>
     mergeOverlaps(rows.filter((row) => !isRefuted(row, byAlert))).slice(-EPISODES_PER_ALERT_MAX),
   );
@@ -99,10 +97,10 @@ export const resolvedEpisodes = ofTables([episodeTable], (replica): readonly Res
 
   // The last episode of each rule's alert is dropped last, because it may not have been sent yet.
   const ofRules = merged.filter(({ alert }) => alert.type === "rule");
-  const latest = [...groupBy(ofRules, ({ alert }) => alert.id).values()].flatMap(
+  const latest = [...Map.groupBy(ofRules, ({ alert }) => alert.id).values()].flatMap(
     ([last]) => last ?? [],
   );
-  const ranked = groupBy([...new Set([...latest, ...merged])], ({ alert }) => alert.severity);
+  const ranked = Map.groupBy([...new Set([...latest, ...merged])], ({ alert }) => alert.severity);
   const kept = new Set(
     [...ranked].flatMap(([severity, all]) => all.slice(0, HISTORY_MAX[severity])),
   );
@@ -119,7 +117,7 @@ export function findCompleteSinceMs(
   isWanted: (episode: Episode) => boolean,
 ): Millis {
   const resolved = resolvedEpisodes(replica);
-  const byAlert = [...groupBy(resolved, ({ alert }) => alert.id).values()];
+  const byAlert = [...Map.groupBy(resolved, ({ alert }) => alert.id).values()];
   const oldest = byAlert
     .filter((episodes) => episodes.length >= EPISODES_PER_ALERT_MAX && episodes.some(isWanted))
     .map((episodes) => episodes.at(-1)?.startMs ?? 0);

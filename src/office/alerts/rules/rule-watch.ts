@@ -10,7 +10,6 @@
 // "pending" until it has lasted for the rule's `forMs`, and then "firing". An "episode" is the
 // record of its alert in the replicated history.
 
-import { groupBy } from "#base/group-by";
 import { isOfType } from "#base/problems/fault";
 import type { Problem } from "#base/problems/problem";
 import type { Millis } from "#base/time/time";
@@ -61,7 +60,7 @@ interface WatchedRoom {
 /** Returns the rule alerts that any Pi has recorded as open, by room. The result is cached. */
 const recordedAlerts = ofTables([episodeTable], (replica) => {
   const alerts = [...openEpisodes(replica).values()].map(({ alert }) => alert);
-  return groupBy(
+  return Map.groupBy(
     alerts.filter((alert) => isOfType(alert, "rule")),
     ({ room }) => room,
   );
@@ -213,7 +212,7 @@ export class RuleWatch {
     const rules = use(roomsFeature).rules();
     if (rules !== basis.rules) {
       this.rules = findAlertingRules(rules);
-      this.rulesByKind = groupBy(this.rules, ({ kind }) => kind);
+      this.rulesByKind = Map.groupBy(this.rules, ({ kind }) => kind);
     }
 
     const devices = officeDevices(replica);
@@ -243,7 +242,10 @@ export class RuleWatch {
     }
     if (this.outdated.size === 0) return;
 
-    const readings = groupBy(use(roomsFeature).readingsIn(...this.outdated), ({ room }) => room);
+    const readings = Map.groupBy(
+      use(roomsFeature).readingsIn(...this.outdated),
+      ({ room }) => room,
+    );
     for (const room of this.outdated) {
       const next: WatchedRoom = { rules: new Set(), breaches: new Map() };
       for (const rule of this.rules) {

@@ -8,7 +8,6 @@
 // calendar, and gives "in-use", "booked", "free", or "empty" for a vacant room that can't be
 // booked.
 
-import { groupBy } from "#base/group-by";
 import { withLazyFields } from "#base/lazy-fields";
 import { endOfDay } from "#base/time/week";
 import { roomState } from "../../rooms/room-state.ts";
@@ -137,7 +136,7 @@ export function unknownLines(view: AskView, phrasing: Phrasing): Lines {
   if (unknown.length === 0) return [];
   if (view.audience === "public") return [{ text: phrasing.text("phonesUnsure") }];
 
-  const byReason = groupBy(unknown, (person) => whyUnknown(phrasing, person, "theirPhone"));
+  const byReason = Map.groupBy(unknown, (person) => whyUnknown(phrasing, person, "theirPhone"));
   return [...byReason].map(([why, group]) => {
     const people = phrasing.list(group.map(({ person }) => person));
     return { text: phrasing.text("peopleUnsure", { people, why }) };

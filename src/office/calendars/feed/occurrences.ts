@@ -8,8 +8,6 @@
 import ICAL from "ical.js";
 import { findIana } from "windows-iana";
 import { cutToBytes } from "#base/bytes/bytes";
-import { groupBy } from "#base/group-by";
-import { getOrCreate } from "#base/maps";
 import { visibleText } from "#base/text/visible-text";
 import { DAY_MS, type Millis, SECOND_MS, WALL_MS_MAX } from "#base/time/time";
 import { isZone, localDate } from "#base/time/week";
@@ -102,7 +100,7 @@ export function bookingsIn(feed: string, query: BookingsQuery) {
     attempt([text], () => [parseEvent(text, zoneOf, calendarName)]),
   ).flat();
   // An event without a UID forms a group of its own.
-  const series = [...groupBy(events, (event) => event.uid ?? event).values()];
+  const series = [...Map.groupBy(events, (event) => event.uid ?? event).values()];
   const expanded = series.map((versions) =>
     attempt(
       versions.filter(({ status }) => status === "busy").map(({ times }) => times),
@@ -177,7 +175,7 @@ function createZoneFinder(feed: string, officeZone: string): ZoneFinder {
     return Object.assign((localMs: Millis) => localMs - OFFSET_MS_MAX, { unknownId: tzid });
   };
 
-  return (tzid) => getOrCreate(known, tzid, () => find(tzid));
+  return (tzid) => known.getOrInsertComputed(tzid, () => find(tzid));
 }
 
 /**

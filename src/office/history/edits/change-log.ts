@@ -5,7 +5,6 @@
 // process writes its own pages. A Pi that was restored from an old backup therefore can't overwrite
 // the pages that the other Pis still have.
 
-import { groupBy } from "#base/group-by";
 import type { Millis } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
 import type { Replica } from "#mesh/protocol/replica/replica";
@@ -38,7 +37,7 @@ const changesBySeries = ofTables([seriesChangeTable], (replica) => {
   const changes = [...pages.values()]
     .flatMap(({ key, value }) => value.changes.map((change) => ({ ...change, origin: key.node })))
     .sort(byTime);
-  return groupBy(changes, (change) => `${change.origin} ${keyOfSeries(change)}`);
+  return Map.groupBy(changes, (change) => `${change.origin} ${keyOfSeries(change)}`);
 });
 
 /** Returns the changes of a series, oldest first. If there are any, the first has the time 0. */
@@ -100,7 +99,7 @@ export class ChangeLog {
 
 /** Drops the changes before `keptFromMs`, apart from those whose effect lasts beyond that time. */
 function dropExpired(changes: readonly SeriesChange[], keptFromMs: Millis): SeriesChange[] {
-  return [...groupBy(changes.toSorted(byTime), keyOfSeries).values()].flatMap((ofSeries) => {
+  return [...Map.groupBy(changes.toSorted(byTime), keyOfSeries).values()].flatMap((ofSeries) => {
     const current = ofSeries.findLastIndex(({ atMs }) => atMs <= keptFromMs);
     const kept = ofSeries.filter((_, index) => index === 0 || index >= current);
     const hasExpired = current > 0 && current === ofSeries.length - 1;

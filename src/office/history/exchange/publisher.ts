@@ -8,7 +8,6 @@
 
 import { equalBytes, fromHex, toHex } from "#base/bytes/bytes";
 import type { Change } from "#base/change";
-import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
 import type { Millis } from "#base/time/time";
 import type { Entry } from "#mesh/protocol/replica/entry";
@@ -147,7 +146,7 @@ export class Publisher {
     }
 
     const own = spans.filter(({ origin }) => origin === context.self);
-    for (const [tier, added] of groupBy(own, ({ tier }) => tier)) {
+    for (const [tier, added] of Map.groupBy(own, ({ tier }) => tier)) {
       const all = [...this.publishedBy(context.self, tier), ...added.map(toClosedSpan)];
       const closed = new Map(all.map((span) => [span.startMs, span]));
       this.publishPages(tier, [...closed.values()]);
@@ -161,7 +160,7 @@ export class Publisher {
     const count = Math.max(this.countKept(tier), this.countWithParts(tier, spans));
     const kept = toPublished(tier, spans, count).closed;
     const older = kept.slice(0, -PUBLISHED_MAX[tier]);
-    const pages = new Map(groupBy(older, ({ index }) => Math.floor(index / SPANS_MAX)));
+    const pages = new Map(Map.groupBy(older, ({ index }) => Math.floor(index / SPANS_MAX)));
 
     for (const { key, value } of this.listPages(context.self, tier)) {
       const closed = pages.get(key.page);

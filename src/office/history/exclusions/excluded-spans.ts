@@ -1,7 +1,6 @@
 // Looks up the periods whose readings an administrator has marked as wrong, so that charts and
 // reports can leave them out.
 
-import { groupBy } from "#base/group-by";
 import type { Millis } from "#base/time/time";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { ofTables } from "#mesh/tables/cached";
@@ -16,7 +15,7 @@ export type ExcludedSpans = readonly (readonly [fromMs: Millis, toMs: Millis])[]
 const exclusionsByDevice = ofTables([exclusionTable], (replica) => {
   const exclusions = exclusionTable.rows(replica).map(({ value }) => value);
   exclusions.sort((left, right) => left.fromMs - right.fromMs || left.toMs - right.toMs);
-  return groupBy(exclusions, ({ device }) => device);
+  return Map.groupBy(exclusions, ({ device }) => device);
 });
 
 /**

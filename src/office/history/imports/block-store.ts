@@ -3,7 +3,6 @@
 // They are stored in numbered blocks, each with one series' readings from one day. An import only
 // takes effect once it has a row in the replicated `importTable`.
 
-import { getOrCreate } from "#base/maps";
 import { err, type Result } from "#base/result";
 import { MINUTE_MS, type Millis } from "#base/time/time";
 import type { NodeContext } from "#mesh/node-context";
@@ -71,7 +70,7 @@ export class BlockStore {
       .filter(({ number }) => number < count);
 
     for (const { number } of blocks.filter(({ isIntact }) => !isIntact)) {
-      const numbers = getOrCreate(this.damaged, importId, () => new Set<number>());
+      const numbers = this.damaged.getOrInsertComputed(importId, () => new Set<number>());
       if (!numbers.has(number)) this.damagedCount += 1;
       numbers.add(number);
     }

@@ -8,7 +8,6 @@
 // reading for each second of that period, which gives it the right weight, and lets one bucket
 // stand for up to an hour. Such blocks have a `holdMs` of 0, because no value outlasts its period.
 
-import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
 import type { Kind } from "#base/readings/kind";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
@@ -44,7 +43,7 @@ export function packBlocks(origin: NodeId, past: PastReadings): ImportedBlock[] 
 
   // Packing a day at a time creates few objects at once, which spares the garbage collector.
   const pieces = isSummarised ? readings.flatMap(splitAtHours) : readings;
-  const days = groupBy(pieces, ({ atMs }) => Math.floor(atMs / DAY_MS));
+  const days = Map.groupBy(pieces, ({ atMs }) => Math.floor(atMs / DAY_MS));
   return [...days].map(([day, ofDay]) => {
     const finer = ofDay.map((reading) => toBucket(kind, reading));
     const buckets = isSummarised ? addUp(finer, "minute") : rollUp(finer, "minute");

@@ -6,7 +6,6 @@
 // Only one Pi in each subnet, called the scanner, probes for hosts. In this file, to "choose" means
 // to decide whether this Pi is that scanner.
 
-import { groupBy } from "#base/group-by";
 import type { Diagnosis } from "#base/problems/diagnosis";
 import { type Fault, fault, limitFault } from "#base/problems/fault";
 import { diagnosisOfError } from "#base/problems/fault-error";
@@ -282,7 +281,7 @@ export class HostScan implements Service {
     if (table !== undefined) {
       this.updateSubnets("only if changed", readMs);
       const connected = this.listScans().flatMap((scan) => scan.own ?? []);
-      const bySubnet = groupBy(
+      const bySubnet = Map.groupBy(
         table,
         (neighbour) => subnetOfNeighbour(neighbour, connected)?.subnet ?? "",
       );

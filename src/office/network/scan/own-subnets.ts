@@ -1,6 +1,5 @@
 // Groups this Pi's own IP addresses into subnets, and finds the address to send a probe from.
 
-import { groupBy } from "#base/group-by";
 import { addressRange, isInSubnet, isIpv4, isLinkLocal } from "#base/ip";
 import type { Neighbour } from "#firmware-bridge/network/arp-table";
 import type { OwnAddress } from "#firmware-bridge/network/port";
@@ -41,7 +40,7 @@ export function ownSubnets(ownAddresses: readonly OwnAddress[]): readonly OwnSub
     return isIpv4(address.ip) ? address.subnet : preferred.subnet;
   };
 
-  return [...groupBy(addresses, subnetOf)].flatMap(([subnet, members]) => {
+  return [...Map.groupBy(addresses, subnetOf)].flatMap(([subnet, members]) => {
     const [main] = members;
     return main === undefined ? [] : { subnet, main, addresses: members };
   });

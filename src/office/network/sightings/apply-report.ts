@@ -4,7 +4,6 @@
 // A reporter is a router or an access point, and `before` is its state after its previous report. A
 // host's stay lasts from its arrival until it leaves.
 
-import { groupBy } from "#base/group-by";
 import { isIpv4 } from "#base/ip";
 import type { Millis } from "#base/time/time";
 import { compareTexts } from "#mesh/protocol/crdt/lattice";
@@ -32,7 +31,7 @@ export interface ArrivedReport {
  * before keeps an identical record, so it doesn't have to be written again.
  */
 export function nextHosts(before: Reporter | undefined, report: ArrivedReport): ReportedHost[] {
-  const linesByMac = groupBy(report.listed, ({ mac }) => mac);
+  const linesByMac = Map.groupBy(report.listed, ({ mac }) => mac);
   const takenIps = new Set(report.listed.map(({ ip }) => ip));
   const known = new Map(before?.hosts.map((host) => [host.mac, host]));
   // A host keeps its earlier IP addresses, except those that this report gives to another host.

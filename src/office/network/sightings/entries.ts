@@ -10,7 +10,6 @@
 //   Nmap scan report for 192.168.1.20
 //   MAC Address: 3C:22:FB:01:02:03 (Apple)
 
-import { groupBy } from "#base/group-by";
 import { findIp, splitWords } from "./addresses.ts";
 import {
   hasWordForAbsence,
@@ -110,7 +109,7 @@ function splitParagraph(lines: readonly Line[]): readonly (readonly Line[])[] {
   if (first === undefined) return [];
 
   const readLabel = ({ text }: Line) => splitWords(text)[0]?.replace(/\d+/g, "0");
-  const linesByLabel = groupBy(lines, readLabel);
+  const linesByLabel = Map.groupBy(lines, readLabel);
   const countLike = (line: Line) => linesByLabel.get(readLabel(line))?.length ?? 0;
 
   // A block can begin before its addresses, for example with its state. Its first line is then the

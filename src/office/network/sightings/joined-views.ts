@@ -1,7 +1,6 @@
 // Merges the hosts that routers and access points ("reporters") list with those that the Pis see
 // themselves. Several sources can know the same host, and may disagree about whether it is here.
 
-import { groupBy } from "#base/group-by";
 import { isInSubnet, isIpv4 } from "#base/ip";
 import { HOUR_MS } from "#base/time/time";
 import { compareTexts } from "#mesh/protocol/crdt/lattice";
@@ -29,7 +28,7 @@ export function withReportedHosts(
     reporter.hosts.map((host) => buildSourceView(host, reporter)),
   );
   const views = new Map(piViews.map((view) => [view.mac, view]));
-  for (const [mac, sources] of groupBy(reported, ({ mac }) => mac)) {
+  for (const [mac, sources] of Map.groupBy(reported, ({ mac }) => mac)) {
     const piView = views.get(mac);
     const allSources =
       piView?.stay === undefined ? sources : [{ ...piView, stay: piView.stay }, ...sources];

@@ -7,7 +7,6 @@
 // The functions that are wrapped in `ofTables` cache their result until one of those tables
 // changes.
 
-import { groupBy } from "#base/group-by";
 import { parseMac } from "#base/mac";
 import { oncePer } from "#base/once-per";
 import { visibleText } from "#base/text/visible-text";
@@ -84,7 +83,7 @@ export const currentGroups = ofTables([reportedHostsTable, removedReporterTable]
 );
 
 const hostsByReporter = ofTables([reportedHostsTable, removedReporterTable], (replica) => {
-  const groups = groupBy(currentGroups(replica), ({ key }) => key.reporter);
+  const groups = Map.groupBy(currentGroups(replica), ({ key }) => key.reporter);
   return new Map(
     [...groups].map(([key, rows]) => [key, rows.flatMap(({ value }) => validHosts(value.hosts))]),
   );

@@ -9,7 +9,6 @@
 // has restarted since the last report, and can't tell how old that report is.
 
 import { equalBytes } from "#base/bytes/bytes";
-import { groupBy } from "#base/group-by";
 import { limitFault } from "#base/problems/fault";
 import type { Service } from "#base/service";
 import { roomKey } from "#base/text/room-name";
@@ -317,7 +316,7 @@ export class Sightings implements Service {
   private findChangedGroups(reporter: string, hosts: readonly ReportedHost[]) {
     const rows = currentGroups(this.context.replica).filter(({ key }) => key.reporter === reporter);
     const stored = new Map(rows.map(({ key, value }) => [key.group, value.hosts]));
-    const wanted = groupBy(hosts, ({ mac }) => String(groupOf(mac)));
+    const wanted = Map.groupBy(hosts, ({ mac }) => String(groupOf(mac)));
 
     return Array.from({ length: HOST_GROUPS }, (_, group) => ({
       group,

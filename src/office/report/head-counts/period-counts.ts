@@ -1,6 +1,5 @@
 // Reads the stored numbers of people for the days of a report.
 
-import { groupBy } from "#base/group-by";
 import { endOfDay, localTime } from "#base/time/week";
 import type { FeatureContext, PlaceQuery } from "#feature/feature";
 import { compareTexts } from "#mesh/protocol/crdt/lattice";
@@ -24,7 +23,7 @@ export function listHeadCounts(
     return [];
 
   const rooms = use(roomsFeature).known();
-  const rowsByName = groupBy(rows, ({ value }) => currentNameOf(value, rooms));
+  const rowsByName = Map.groupBy(rows, ({ value }) => currentNameOf(value, rooms));
   const daysOf = (name: string) =>
     dates.map((date) => {
       const { month, day } = splitDate(date);

@@ -2,7 +2,6 @@
 // each building. If the Pis have stored different numbers for a day, the highest one applies.
 
 import { many, nested, record, text, uint } from "#base/bytes/tlv";
-import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
 import { hashOf } from "#base/text/room-name";
 import type { NodeContext } from "#mesh/node-context";
@@ -84,7 +83,7 @@ function addsTo(known: readonly MonthRecord[], days: MonthRecord["days"]): boole
 }
 
 function mergeDays(days: MonthRecord["days"]): MonthRecord["days"] {
-  return [...groupBy(days, ({ day }) => day)]
+  return [...Map.groupBy(days, ({ day }) => day)]
     .map(([day, counts]) => ({ day, people: Math.max(...counts.map(({ people }) => people)) }))
     .sort((left, right) => left.day - right.day);
 }

@@ -1,7 +1,6 @@
 // Turns the alerts of a report into sentences for the dashboard, the command line and the weekly
 // summary.
 
-import { groupBy } from "#base/group-by";
 import type { Formats } from "#base/language/formats";
 import { textsIn } from "#base/language/translate";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
@@ -59,9 +58,9 @@ function describe(
     return `${formats.date(local, "digits")} ${formats.time(local)}`;
   };
 
-  const byMessage = groupBy(alerts, ({ type, figures }) => `${type} ${figures.say}`);
+  const byMessage = Map.groupBy(alerts, ({ type, figures }) => `${type} ${figures.say}`);
   const rarestFirst = [...byMessage.values()].sort((left, right) => left.length - right.length);
-  const byTitle = groupBy(rarestFirst.flat(), (alert) => problemTitle(alert, formats.language));
+  const byTitle = Map.groupBy(rarestFirst.flat(), (alert) => problemTitle(alert, formats.language));
 
   const sentences = [...byTitle].map(([title, episodes]) => {
     const { count, start, end, totalMs } = mergeEpisodes(episodes);
@@ -85,7 +84,7 @@ function describe(
  * sensors in one room can raise the same alert at the same time, which counts once.
  */
 function mergeEpisodes(episodes: readonly ReportAlert[]) {
-  const oldestFirst = episodes.toSorted(
+  const oldestFirst = [...episodes].sort(
     (a, b) => Date.parse(a.started_at) - Date.parse(b.started_at),
   );
   const start = oldestFirst[0]?.started_at ?? "";

@@ -1,7 +1,6 @@
 // Rooms in different places (buildings or floors) can have the same name, and are then called
 // namesakes. This file compares their places, and gives each of them a unique key and label.
 
-import { groupBy } from "#base/group-by";
 import { oncePer } from "#base/once-per";
 import { isSameName } from "#base/text/name";
 import { nameOfRoomKey, roomKey } from "#base/text/room-name";
@@ -65,7 +64,7 @@ export function freeKey(
  */
 export function namesakeLabels(rooms: readonly KnownRoom[]): ReadonlyMap<string, string> {
   const labels = new Map<string, string>();
-  for (const namesakes of groupBy(rooms, plainName).values()) {
+  for (const namesakes of Map.groupBy(rooms, plainName).values()) {
     if (namesakes.length < 2) continue;
 
     for (const namesake of namesakes) {

@@ -4,7 +4,6 @@
 // chart is drawn from therefore reveals which readings it contains.
 
 import { isDeepStrictEqual } from "node:util";
-import { groupBy } from "#base/group-by";
 import { DAY_MS, HOUR_MS, type Millis } from "#base/time/time";
 import type { ChartSteps } from "#office/history/chart-steps";
 import { type HistoryQuery, listPoints } from "#office/history/charts";
@@ -59,7 +58,7 @@ export class Ledger {
   /** Returns hourly charts that together cover all readings, each for one sensor. */
   listCharts(): (HistoryQuery & { device: string })[] {
     const charts = [];
-    for (const [device, readings] of groupBy(this.readings, ({ sensor }) => sensor)) {
+    for (const [device, readings] of Map.groupBy(this.readings, ({ sensor }) => sensor)) {
       let chart: { fromMs: Millis; toMs: Millis } | undefined;
       const periods = [];
       for (const hourMs of readings.map(({ atMs }) => startOfHour(atMs)).sort((a, b) => a - b)) {

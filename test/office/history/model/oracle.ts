@@ -5,7 +5,6 @@
 
 import { mock } from "node:test";
 import { isDeepStrictEqual } from "node:util";
-import { getOrCreate } from "#base/maps";
 import { DAY_MS, SECOND_MS } from "#base/time/time";
 import { instant } from "#feature/fields";
 import type { Charts } from "#office/history/charts";
@@ -38,7 +37,7 @@ export async function observe(office: PlayedOffice): Promise<void> {
         const readings = new Set([...ledger.recognise(query.device, steps), ...imported]);
         for (const reading of readings) {
           const first = { sinceMs: world.scheduler.nowMs, tiers: new Set<Tier>(), countInHour: 0 };
-          const sighting = getOrCreate(shown, reading, () => first);
+          const sighting = shown.getOrInsertComputed(reading, () => first);
           sighting.tiers.add(tier);
           sighting.countInHour = Math.max(
             sighting.countInHour,
