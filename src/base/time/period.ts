@@ -1,7 +1,7 @@
 // The office's calendar, which turns the name of a day, week, month or year into a period. Everything
 // that offers such a name uses it, so that "last month" means the same everywhere.
 
-import { Temporal } from "temporal-polyfill";
+import { Temporal } from "#temporal";
 import { MINUTE_MS, type Millis } from "./time.ts";
 import { localTime, timeOnDay } from "./week.ts";
 

@@ -1,7 +1,7 @@
 // The office's calendar: local times in a time zone, working hours and holidays. It never depends
 // on the time zone of this machine. `wallMs` is always a Unix time in milliseconds.
 
-import { Temporal } from "temporal-polyfill";
+import { Temporal } from "#temporal";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "./time.ts";
 
 /**
