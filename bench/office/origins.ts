@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { hostname } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
-import { concatBytes, equalBytes, toHex, utf8 } from "#base/bytes/bytes";
+import { concatBytes, equalBytes, utf8 } from "#base/bytes/bytes";
 import { type Address, keyOfNodeId, type NodeId } from "#base/id";
 import { SeededRandom } from "#base/random";
 import type { Kind } from "#base/readings/kind";
@@ -83,7 +83,9 @@ class Origin {
     this.writer = new EntryWriter(replica, {
       self: identity.id,
       credential: this.credential,
-      boot: toHex(sha256(utf8(String(index))).subarray(0, 8)),
+      boot: sha256(utf8(String(index)))
+        .subarray(0, 8)
+        .toHex(),
       moved: false,
       random: this.random,
       codec: createEntryCodec(new IdentityTable()),

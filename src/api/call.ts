@@ -3,7 +3,7 @@
 // server, so that calls from within the node can use it too.
 
 import * as v from "valibot";
-import { toHex, utf8 } from "#base/bytes/bytes";
+import { utf8 } from "#base/bytes/bytes";
 import { codesOf, withCodes } from "#base/problems/diagnosis";
 import { refusalOfIssue } from "#base/problems/refusals";
 import { visibleJson } from "#base/text/visible-text";
@@ -80,7 +80,9 @@ export async function callOperation(
 
 function entityTag(version: unknown, { hash }: FeatureContext): string | undefined {
   if (version === undefined) return undefined;
-  return `"${toHex(hash(utf8(JSON.stringify(version))).subarray(0, ETAG_BYTES))}"`;
+  return `"${hash(utf8(JSON.stringify(version)))
+    .subarray(0, ETAG_BYTES)
+    .toHex()}"`;
 }
 
 /**

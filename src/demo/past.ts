@@ -12,7 +12,6 @@
 
 import { createHash } from "node:crypto";
 import { setImmediate as letEventsRun } from "node:timers/promises";
-import { toHex } from "#base/bytes/bytes";
 import { silentLog } from "#base/log";
 import { isBooleanKind } from "#base/readings/kind";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
@@ -132,7 +131,7 @@ function listVerified(segments: readonly (SegmentRow & SpanId)[]): readonly Hash
 
   return [...manifests.values()].map((manifest) => ({
     ...manifest,
-    hash: toHex(sha256(encodeManifest(manifest))),
+    hash: sha256(encodeManifest(manifest)).toHex(),
   }));
 }
 

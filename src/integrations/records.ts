@@ -6,7 +6,7 @@
 //   again.
 // - `answeredTable` holds the node's claims on chat questions, so that only one node answers each.
 
-import { toHex, utf8 } from "#base/bytes/bytes";
+import { utf8 } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
 import { type Hash, rendezvous } from "#base/rendezvous";
 import type { Millis } from "#base/time/time";
@@ -71,7 +71,9 @@ export class IntegrationRecords {
 
   /** Hashes the words into an ID that is the same on all nodes, and doesn't reveal them. */
   idOf(...words: readonly string[]): string {
-    return toHex(this.hash(utf8(JSON.stringify(words)))).slice(0, ID_DIGITS);
+    return this.hash(utf8(JSON.stringify(words)))
+      .toHex()
+      .slice(0, ID_DIGITS);
   }
 
   /** Returns the nodes that this node considers online, including itself. */

@@ -2,7 +2,6 @@
 // which the mesh signs and verifies entries. `docs/internals/trust.md` describes the design.
 
 import { randomBytes } from "node:crypto";
-import { toHex } from "#base/bytes/bytes";
 import type { Signer } from "#base/signer";
 import type { ProcessIdentity } from "#mesh/assemble";
 import type { ReplicaPorts } from "#mesh/protocol/replica/replica";
@@ -38,7 +37,7 @@ export function openTrust(signer: Signer, membership: Membership): OpenedTrust {
       self: signer.id,
       mesh: mesh.id,
       // A random ID for this run, from which peers can tell that the node has restarted.
-      boot: toHex(randomBytes(BOOT_BYTES)),
+      boot: randomBytes(BOOT_BYTES).toHex(),
       credential: membership.credential,
       machine: machineId(),
       sign: (body) => signer.sign(bytesToSign(body)),

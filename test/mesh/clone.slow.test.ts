@@ -3,7 +3,6 @@ import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
 import SQLite from "better-sqlite3";
-import { toHex } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
 import { fault } from "#base/problems/fault";
 import { createEntryCodec, IdentityTable } from "#mesh/protocol/replica/entry-codec";
@@ -53,7 +52,7 @@ function dotsOf(path: string, origin: NodeId): ReadonlyMap<string, string> {
       const entry = codec.decode(new Uint8Array(body), new Uint8Array(signature));
       if (!entry.ok || entry.value.origin !== origin) continue;
       const { incarnation, seq } = entry.value.dot;
-      dots.set(`${incarnation}.${seq}`, toHex(entry.value.body));
+      dots.set(`${incarnation}.${seq}`, entry.value.body.toHex());
     }
     return dots;
   } finally {

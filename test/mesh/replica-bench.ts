@@ -1,4 +1,4 @@
-import { concatBytes, equalBytes, toHex, utf8 } from "#base/bytes/bytes";
+import { concatBytes, equalBytes, utf8 } from "#base/bytes/bytes";
 import { type NodeId, nodeIdOfKey } from "#base/id";
 import { SeededRandom } from "#base/random";
 import type { Entry } from "#mesh/protocol/replica/entry";
@@ -100,7 +100,7 @@ export class Node {
   }
 
   digest(): string {
-    return toHex(this.replica.digest());
+    return this.replica.digest().toHex();
   }
 
   /** All current values. */

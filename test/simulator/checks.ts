@@ -1,4 +1,4 @@
-import { equalBytes, toHex } from "#base/bytes/bytes";
+import { equalBytes } from "#base/bytes/bytes";
 import { type NodeId, shortId } from "#base/id";
 import { HLC_DRIFT_MS_MAX } from "#base/time/hlc";
 import { type Millis, SECOND_MS } from "#base/time/time";
@@ -190,7 +190,7 @@ export function whyUnsettled(hosts: readonly SimHost[]): string | undefined {
   }
   const asymmetric = oneSided(graph);
   if (asymmetric.length > 0) return `${asymmetric.length} views are one-sided`;
-  const digests = new Set(hosts.map(({ process }) => toHex(process?.replica.digest() ?? EMPTY)));
+  const digests = new Set(hosts.map(({ process }) => (process?.replica.digest() ?? EMPTY).toHex()));
   if (digests.size > 1) return `${digests.size} different digests`;
   return undefined;
 }

@@ -1,4 +1,4 @@
-import { equalBytes, toHex } from "#base/bytes/bytes";
+import { equalBytes } from "#base/bytes/bytes";
 import { MINUTE_MS, type Millis } from "#base/time/time";
 import { INCARNATION_KEY } from "#mesh/protocol/replica/incarnation-start";
 import { Replica } from "#mesh/protocol/replica/replica";
@@ -52,7 +52,7 @@ export function checkJoins(hosts: readonly SimHost[]): void {
     // A replica accepts an origin's entries only after its incarnation start. Anti-entropy also
     // sends those first.
     for (const entry of [...starts, ...order]) replica.join(entry, 0, STARTED_WALL_MS);
-    return toHex(replica.digest());
+    return replica.digest().toHex();
   });
   if (rest.some((digest) => digest !== first)) {
     throw new Violation("joins agree in any order", hosts.map(({ name }) => name).join());
@@ -117,7 +117,7 @@ export function checkDisks(hosts: readonly SimHost[]): void {
       replica.restore(origin, coverage, held);
     }
     if (equalBytes(replica.digest(), digest)) continue;
-    const detail = `${host.name}: ${toHex(digest.subarray(0, 4))} in memory`;
+    const detail = `${host.name}: ${digest.subarray(0, 4).toHex()} in memory`;
     throw new Violation("the disk has the same data as memory", detail);
   }
 }

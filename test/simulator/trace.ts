@@ -1,4 +1,3 @@
-import { toHex } from "#base/bytes/bytes";
 import type { Millis } from "#base/time/time";
 
 const FNV_PRIME = 0x01000193;
@@ -30,7 +29,7 @@ export class Trace {
   }
 
   hash(): string {
-    return toHex(new Uint8Array(new Uint32Array([this.low, this.high]).buffer));
+    return new Uint8Array(new Uint32Array([this.low, this.high]).buffer).toHex();
   }
 
   private word(text: string): number {

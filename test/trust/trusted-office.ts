@@ -1,7 +1,6 @@
 // An office in memory whose Pis have real keys and credentials, and join by real codes.
 
 import assert from "node:assert/strict";
-import { toHex } from "#base/bytes/bytes";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import type { Feature } from "#feature/feature";
 import type { NodeDocument } from "#office/nodes/schemas";
@@ -50,7 +49,7 @@ export class TrustedOffice extends MemoryOffice {
   async agree(pis: readonly MemoryPi[]): Promise<void> {
     for (let ranMs = 0; ranMs < 5 * MINUTE_MS; ranMs += SECOND_MS) {
       await this.run(SECOND_MS);
-      if (new Set(pis.map(({ context }) => toHex(context.replica.digest()))).size === 1) return;
+      if (new Set(pis.map(({ context }) => context.replica.digest().toHex())).size === 1) return;
     }
     assert.fail("the Pis do not agree");
   }

@@ -45,11 +45,6 @@ export function concatBytes(parts: readonly Uint8Array[]): Uint8Array {
   return joined;
 }
 
-/** Encodes bytes as lower-case hexadecimal. */
-export function toHex(bytes: Uint8Array): string {
-  return hex.encode(bytes);
-}
-
 /**
  * Decodes lower-case hexadecimal, or returns undefined if the text is invalid. Upper case is
  * rejected, so that each key has only one spelling.

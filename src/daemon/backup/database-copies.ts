@@ -7,7 +7,6 @@
 
 import { mkdirSync, rmSync, statfsSync } from "node:fs";
 import { join } from "node:path";
-import { toHex } from "#base/bytes/bytes";
 import { statOf } from "#base/optional-file";
 import { err, ok, type Result } from "#base/result";
 import type { Service, WriteRefusal } from "#base/service";
@@ -95,7 +94,7 @@ export class DatabaseCopies implements Service {
    */
   async keepUntil(ended: AbortSignal, history: BackupBody["history"]): Promise<string> {
     ended.throwIfAborted();
-    const name = COPIES_PREFIX + toHex(this.context.secrets.randomBytes(ID_BYTES));
+    const name = COPIES_PREFIX + this.context.secrets.randomBytes(ID_BYTES).toHex();
     ended.addEventListener("abort", () => this.remove(name));
 
     await this.copyInTurn(name, history);

@@ -2,7 +2,7 @@
 // to fail. The node loads its stored data, runs from memory, and resumes saving when the disk
 // recovers.
 
-import { accessSync, constants, copyFileSync, existsSync, mkdtempSync, rmSync } from "node:fs";
+import { accessSync, constants, copyFileSync, existsSync, mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { type Log, silentLog } from "#base/log";
@@ -68,11 +68,10 @@ function lacksPermission(path: string): boolean {
  */
 export function readFromCopy(path: string): Result<Snapshot> {
   if (!FILE_ENDS.some((suffix) => existsSync(path + suffix))) return ok(EMPTY);
-  let folder: string | undefined;
   try {
     const root = existsSync(MEMORY_FOLDER) ? MEMORY_FOLDER : tmpdir();
-    folder = mkdtempSync(join(root, "watercooler-"));
-    const copy = join(folder, STORE_FILE);
+    using folder = mkdtempDisposableSync(join(root, "watercooler-"));
+    const copy = join(folder.path, STORE_FILE);
     for (const suffix of FILE_ENDS) {
       if (existsSync(path + suffix)) copyFileSync(path + suffix, copy + suffix);
     }
@@ -84,8 +83,6 @@ export function readFromCopy(path: string): Result<Snapshot> {
     return ok(snapshot);
   } catch (error) {
     return err((error as Error).message);
-  } finally {
-    if (folder !== undefined) rmSync(folder, { recursive: true, force: true });
   }
 }
 

@@ -1,7 +1,7 @@
 // Creates and parses session tokens and API tokens. Also records who created an administrator, a
 // token or a join code, so that removing an administrator can revoke the access that they granted.
 
-import { toHex, utf8 } from "#base/bytes/bytes";
+import { utf8 } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
 import type { Millis } from "#base/time/time";
 import type { Rights } from "#feature/caller";
@@ -23,13 +23,13 @@ const BEARER_PATTERN = /^(wc[st])_([0-9a-f]{16})_[0-9a-f]{40}$/;
 type BearerKind = keyof typeof PREFIXES;
 
 export function newId({ secrets }: FeatureContext): string {
-  return toHex(secrets.randomBytes(ID_BYTES));
+  return secrets.randomBytes(ID_BYTES).toHex();
 }
 
 /** Creates a token of the form `PREFIX_ID_SECRET`. Store only its `id` and its `sha256`. */
 export function newBearer(context: FeatureContext, kind: BearerKind) {
   const id = newId(context);
-  const token = `${PREFIXES[kind]}_${id}_${toHex(context.secrets.randomBytes(SECRET_BYTES))}`;
+  const token = `${PREFIXES[kind]}_${id}_${context.secrets.randomBytes(SECRET_BYTES).toHex()}`;
   return { id, token, sha256: sha256Of(context, token) };
 }
 
@@ -42,7 +42,7 @@ export function parseBearer(bearer: string): { kind: BearerKind; id: string } | 
 
 /** Returns the SHA-256 hash of a text, in hexadecimal. */
 export function sha256Of({ hash }: FeatureContext, text: string): string {
-  return toHex(hash(utf8(text)));
+  return hash(utf8(text)).toHex();
 }
 
 /**

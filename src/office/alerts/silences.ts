@@ -2,7 +2,7 @@
 // The alert stays visible, and the silence still applies if the alert is resolved and fires again.
 // An acknowledgement only lasts for its incident, because no one is on the next one yet.
 
-import { toHex, utf8 } from "#base/bytes/bytes";
+import { utf8 } from "#base/bytes/bytes";
 import type { Millis } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
 import { instant } from "#feature/fields";
@@ -14,7 +14,7 @@ import { silenceTable } from "./tables.ts";
 
 /** Returns a hash of 16 hexadecimal digits, for places where an alert's ID would be too long. */
 export function shortenAlertId({ hash }: FeatureContext, id: string): string {
-  return toHex(hash(utf8(id))).slice(0, 16);
+  return hash(utf8(id)).toHex().slice(0, 16);
 }
 
 /** Returns the silences that haven't expired, by the IDs of their alerts. */

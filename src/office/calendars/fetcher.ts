@@ -3,7 +3,7 @@
 // A Pi that fetches a feed writes its own row in the bookings table. The rows therefore also tell
 // the other Pis who is fetching each feed, and whether that works.
 
-import { equalBytes, toHex, utf8 } from "#base/bytes/bytes";
+import { equalBytes, utf8 } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
 import { codesOf, type Diagnosis, englishOf } from "#base/problems/diagnosis";
 import { TRANSIENT_MS } from "#base/problems/problem-types";
@@ -122,7 +122,7 @@ export class FeedFetcher implements Service {
     const rows = bookingsTable.rows(replica).sort(newestFirst);
     const byFeed = Map.groupBy(rows, ({ key, value }) => `${key} ${value.feed}`);
     const calendars = calendarTable.rows(replica).map(({ key: { room }, value: address }) => {
-      const feed = toHex(this.context.hash(utf8(address))).slice(0, 16);
+      const feed = this.context.hash(utf8(address)).toHex().slice(0, 16);
       return [room, { room, address, feed, rows: byFeed.get(`${room} ${feed}`) ?? [] }] as const;
     });
     return new Map<string, Calendar>(calendars);

@@ -8,7 +8,7 @@
 // besides the temperature. The entered part is called the "choice", and only that part is shown and
 // compared.
 
-import { toHex, utf8 } from "#base/bytes/bytes";
+import { utf8 } from "#base/bytes/bytes";
 import type { Change } from "#base/change";
 import { isSameJson, mappingOf, withValue } from "#base/settings/values";
 import type { FeatureContext } from "#feature/feature";
@@ -50,7 +50,7 @@ const openConflicts = ofTables(SOURCES, (replica): readonly OpenConflict[] => {
       const { origin, version, stamp } = conflict.lost;
       const entryKey = edited.table.entryKey(conflict.key);
       const identity = JSON.stringify([entryKey, conflict.path, origin, version, stamp.wallMs]);
-      const id = toHex(replica.ports.hash(utf8(identity)).subarray(0, ID_BYTES));
+      const id = replica.ports.hash(utf8(identity)).subarray(0, ID_BYTES).toHex();
       return { ...conflict, id, entryKey, edited };
     }),
   );

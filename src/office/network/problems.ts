@@ -1,6 +1,6 @@
 // Reports problems about the hosts that an administrator has chosen to watch.
 
-import { toHex, utf8 } from "#base/bytes/bytes";
+import { utf8 } from "#base/bytes/bytes";
 import { fault } from "#base/problems/fault";
 import { type Problem, type ProblemSubject, problemOf } from "#base/problems/problem";
 import type { FeatureContext } from "#feature/feature";
@@ -25,6 +25,8 @@ export function hostSubject(
   { mac, name = "" }: HostDocument,
   { hash, meshId }: FeatureContext,
 ): ProblemSubject {
-  const id = toHex(hash(utf8(`${meshId} ${mac}`))).slice(0, HOST_ID_LENGTH);
+  const id = hash(utf8(`${meshId} ${mac}`))
+    .toHex()
+    .slice(0, HOST_ID_LENGTH);
   return { kind: "host", id, name };
 }

@@ -1,7 +1,6 @@
 // Reports the health of the mesh as this node sees it, as an API document, as faults and as
 // Prometheus metrics.
 
-import { toHex } from "#base/bytes/bytes";
 import { type NodeId, shortId } from "#base/id";
 import { type Fault, fault } from "#base/problems/fault";
 import type { Metric, Service } from "#base/service";
@@ -56,7 +55,7 @@ export class MeshStatus implements Service {
       active: [...views.active.keys()],
       passive: [...views.passive.keys()],
       nodes: names.size,
-      digest: toHex(replica.digest()),
+      digest: replica.digest().toHex(),
       agreement: this.agreement.summarise(nodes),
       entries: replica.size(),
       // Eager peers are sent each new entry, and lazy peers only an announcement of it.

@@ -3,7 +3,6 @@
 //
 // A permit is a request that is signed with the join code. A credential is proof of membership.
 
-import { toHex } from "#base/bytes/bytes";
 import { type Address, addressOf, type NodeId, parseAddress, splitListen } from "#base/id";
 import type { Log } from "#base/log";
 import { NOT_TLS, OTHER_PROGRAM, PUBLIC_ADDRESS } from "#base/network/connection-failure";
@@ -113,7 +112,7 @@ export class OfficeSeeker {
     this.ports = ports;
     const { discovery, peers, interfaces, listen } = entering.config.mesh;
     const { host } = splitListen(listen);
-    const meshTag = intent === undefined ? ANY_MESH : toHex(intent.code.officeTag);
+    const meshTag = intent === undefined ? ANY_MESH : intent.code.officeTag.toHex();
     const { id } = entering.identity;
     this.sources = new DiscoverySources({
       mdns: discovery,

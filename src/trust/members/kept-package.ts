@@ -73,15 +73,11 @@ export class KeptPackage {
 async function sha256Of(path: string): Promise<string> {
   const hash = createHash("sha256");
   const buffer = Buffer.alloc(HASH_BUFFER_BYTES);
-  const file = await open(path);
-  try {
-    let bytesRead: number;
-    do {
-      ({ bytesRead } = await file.read(buffer));
-      hash.update(buffer.subarray(0, bytesRead));
-    } while (bytesRead > 0);
-  } finally {
-    await file.close();
-  }
+  await using file = await open(path);
+  let bytesRead: number;
+  do {
+    ({ bytesRead } = await file.read(buffer));
+    hash.update(buffer.subarray(0, bytesRead));
+  } while (bytesRead > 0);
   return hash.digest("hex");
 }

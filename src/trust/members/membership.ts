@@ -4,7 +4,6 @@
 // A node proves its membership with a credential. That is a signed chain from the office's first Pi
 // to the node, in which each Pi has admitted the next.
 
-import { toHex } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
 import { oncePer } from "#base/once-per";
 import type { Entry } from "#mesh/protocol/replica/entry";
@@ -29,7 +28,7 @@ export class Mesh {
   constructor(key: OfficeKey) {
     this.key = key;
     this.id = key.office;
-    this.tag = toHex(tagOf(key.office));
+    this.tag = tagOf(key.office).toHex();
   }
 
   /** Sets the replica from which removals are read. Until then, only signatures are checked. */
@@ -73,7 +72,7 @@ export class Mesh {
   });
 
   private verifyCached(encoded: Uint8Array): Credential | undefined {
-    const cacheKey = toHex(this.key.hash(encoded));
+    const cacheKey = this.key.hash(encoded).toHex();
     if (this.checked.has(cacheKey)) return this.checked.get(cacheKey);
 
     if (this.checked.size >= CHECKED_MAX) this.checked.clear();

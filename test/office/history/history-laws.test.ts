@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import * as fc from "fast-check";
-import { toHex } from "#base/bytes/bytes";
 import { nodeIdOfKey } from "#base/id";
 import { subtractSpan } from "#office/history/charts";
 import { decodeManifest, encodeManifest } from "#office/history/exchange/manifest";
@@ -41,7 +40,7 @@ function openHour(buckets: readonly Bucket[]): OpenHour {
   return hour;
 }
 
-const bodyOf = (buckets: Iterable<Bucket>) => toHex(encodeSegment(rawSegment([...buckets])));
+const bodyOf = (buckets: Iterable<Bucket>) => encodeSegment(rawSegment([...buckets])).toHex();
 
 test("decoding reverses encoding for segments of all tiers", async () => {
   const tiers = fc.constantFrom<Tier>("raw", "minute", "hour");
@@ -188,8 +187,8 @@ test("decoding reverses encoding for messages and manifests, and random bytes ne
 
       const manifest = encodeManifest({ ...span, parts });
       assert.equal(
-        toHex(encodeManifest({ ...span, parts: [...parts].reverse() })),
-        toHex(manifest),
+        encodeManifest({ ...span, parts: [...parts].reverse() }).toHex(),
+        manifest.toHex(),
       );
       const decoded = decodeManifest(manifest);
       assert.ok(decoded.ok && decoded.value.parts.length === parts.length);

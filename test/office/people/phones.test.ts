@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import * as fc from "fast-check";
-import { toHex } from "#base/bytes/bytes";
 import type { Change } from "#base/change";
 import { nameKey } from "#base/text/name";
 import { BY_MQTT } from "#feature/author";
@@ -59,7 +58,7 @@ test("all Pis agree on a device's owner in any order of messages, and forget a d
       const [first] = sites;
       for (const site of sites) {
         assert.equal(owner(site), owner(first));
-        assert.equal(toHex(site.replica.digest()), toHex(first.replica.digest()));
+        assert.equal(site.replica.digest().toHex(), first.replica.digest().toHex());
       }
 
       first.change(phoneChange(MAC), 31);
@@ -118,7 +117,7 @@ test("a new incarnation does not contain deleted names", () => {
   assert.ok(!written.some((body) => body.includes("anabela")));
 
   meet([a, b], 5);
-  assert.equal(toHex(a.replica.digest()), toHex(b.replica.digest()));
+  assert.equal(a.replica.digest().toHex(), b.replica.digest().toHex());
 });
 
 test("a name stays deleted when the Pi that deleted it is removed", () => {

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { toHex } from "#base/bytes/bytes";
 import { World } from "../world.ts";
 
 /** How long two halves may take to agree after a network partition. */
@@ -10,8 +9,7 @@ const HEALED_MS_MAX = 10_000;
 function healMs(seed: number, partitionMs: number): number {
   const world = new World({ seed });
   const hosts = world.startHosts(6);
-  const digests = () =>
-    new Set(hosts.map(({ process }) => process && toHex(process.replica.digest()))).size;
+  const digests = () => new Set(hosts.map(({ process }) => process?.replica.digest().toHex())).size;
   assert.ok(world.runUntil(() => digests() === 1, 60_000) !== undefined);
   world.run(30_000);
   const reconnect = world.partition(hosts.slice(0, 2), hosts.slice(2));

@@ -3,7 +3,6 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { toHex } from "#base/bytes/bytes";
 import { silentLog } from "#base/log";
 import { pick, randomInt, SeededRandom } from "#base/random";
 import { DEFAULT_PARAMETERS } from "#mesh/protocol/overlay/parameters";
@@ -104,7 +103,7 @@ for (let hour = POLL_HOURS; hour <= Number(days) * 24; hour += POLL_HOURS) {
   globalThis.gc?.();
   globalThis.gc?.();
   const digests = new Set(
-    hosts.flatMap(({ process: running }) => (running ? [toHex(running.replica.digest())] : [])),
+    hosts.flatMap(({ process: running }) => (running ? [running.replica.digest().toHex()] : [])),
   );
   process.send?.({
     hour,

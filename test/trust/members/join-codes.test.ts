@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { toHex } from "#base/bytes/bytes";
 import { err } from "#base/result";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { instant } from "#feature/fields";
@@ -33,7 +32,7 @@ test("the text of a join code, and the key that it stands for, never change", ()
   assert.equal(encodeJoinCode(code), text);
   assert.deepEqual(decodeJoinCode(text.toLowerCase()), { ok: true, value: code });
   assert.equal(
-    toHex(identityOfSeed(seedOf(code)).publicKey),
+    identityOfSeed(seedOf(code)).publicKey.toHex(),
     "b0ce3ea5fd119fa924eb143c79785c6d961a48ab333cbe2a907f63d420cd667d",
   );
 });

@@ -3,6 +3,7 @@
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
 import { type DiagnosisCode, diagnose } from "#base/problems/diagnoses";
 import { type Diagnosis, DiagnosisError } from "#base/problems/diagnosis";
 import { diagnosisOfError } from "#base/problems/fault-error";
@@ -184,7 +185,7 @@ export async function openGpiodOutput(
         guard.error ?? (isLate ? diagnose("program-hangs", { command: "gpioset" }) : undefined);
       if (detail !== undefined)
         throw new DiagnosisError(lineError(request, detail, `/dev/${chip}`));
-      await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+      await sleep(POLL_MS);
     }
   };
   return { set, close: () => guard.finish() };

@@ -61,10 +61,7 @@ export class LinuxFiles implements SensorFiles {
   private async start(path: string, forget: () => void): Promise<string> {
     const { timers, budget, readText = (file) => readFile(file, "utf8") } = this.options;
     let state: "waiting" | "given up" = "waiting";
-    let markStarted = () => {};
-    const started = new Promise<void>((resolve) => {
-      markStarted = resolve;
-    });
+    const { promise: started, resolve: markStarted } = Promise.withResolvers<void>();
 
     const work = this.fileSlots.run(() =>
       budget.run(async () => {

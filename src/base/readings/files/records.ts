@@ -1,7 +1,7 @@
 // Turns the bytes of a file into rows of cells, one chunk at a time.
 
+import { hex } from "@scure/base";
 import { parse } from "csv-parse/sync";
-import { toHex } from "../../bytes/bytes.ts";
 import { tryOrUndefined } from "../../result.ts";
 import { decodeChunks, InvalidText } from "../../text/decode-text.ts";
 import { UnreadableFile } from "./reasons.ts";
@@ -76,7 +76,7 @@ async function* readText(source: CsvSource): AsyncGenerator<string> {
 async function* refuseArchives(source: CsvSource): AsyncGenerator<Uint8Array> {
   let signature: string | undefined;
   for await (const bytes of source.chunks()) {
-    signature ??= toHex(bytes.subarray(0, 4));
+    signature ??= hex.encode(bytes.subarray(0, 4));
     if (ARCHIVE_SIGNATURES.includes(signature)) throw new UnreadableFile({ code: "not-csv" });
     yield bytes;
   }

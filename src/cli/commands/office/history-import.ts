@@ -146,7 +146,7 @@ async function importFiles(cli: Cli, paths: readonly string[], options: ImportOp
 }
 
 async function checkZone(zone: string): Promise<void> {
-  // This loads Temporal, which the command doesn't need otherwise.
+  // If Node.js lacks Temporal, this loads its polyfill, which the command doesn't need otherwise.
   const { isZone } = await import("#base/time/week");
   if (isZone(zone)) return;
 

@@ -1,7 +1,7 @@
 // Compares the hardware in the stored releases with the hardware that the office's devices use. A
 // release is "due" once no device uses its hardware. Every Pi computes this from replicated data.
 
-import { toHex, utf8 } from "#base/bytes/bytes";
+import { utf8 } from "#base/bytes/bytes";
 import { oncePer } from "#base/once-per";
 import type { FeatureContext } from "#feature/feature";
 import { nameHardware } from "#firmware-bridge/actuators/catalogue";
@@ -42,7 +42,7 @@ export function keyOf(
   mac: string | undefined,
 ): string | undefined {
   const [name] = namesOf(device, mac);
-  return name && toHex(hash(utf8(name))).slice(0, 16);
+  return name && hash(utf8(name)).toHex().slice(0, 16);
 }
 
 /** Pins a plug to a MAC address, unless its settings already name one. */

@@ -18,7 +18,7 @@
 // `inventory.ts` lists the spans, and `verified-spans.ts` remembers across a restart which of them
 // match. `open-hours.ts` handles the spans that aren't closed yet.
 
-import { equalBytes, toHex } from "#base/bytes/bytes";
+import { equalBytes } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
 import { setNewest } from "#base/maps";
 import { sample } from "#base/random";
@@ -364,13 +364,13 @@ export class CatchUp {
     if (answer === undefined) return "failed";
 
     const [body] = answer.bodies;
-    if (body === undefined || toHex(this.context.hash(body)) !== version.hash) return "denied";
+    if (body === undefined || this.context.hash(body).toHex() !== version.hash) return "denied";
 
     const manifest = decodeManifest(body);
     if (!manifest.ok || keyOfSpan(manifest.value) !== keyOfSpan(version)) return "denied";
 
-    const known = new Set(this.segmentServer.heads(version).map(({ hash }) => toHex(hash)));
-    let missing = manifest.value.parts.filter((part) => !known.has(toHex(part)));
+    const known = new Set(this.segmentServer.heads(version).map(({ hash }) => hash.toHex()));
+    let missing = manifest.value.parts.filter((part) => !known.has(part.toHex()));
     while (missing.length > 0) {
       const hashes = missing.slice(0, HASHES_MAX);
       const reply = await this.requests.send(peer, { ...request, wanted: "segments", hashes });

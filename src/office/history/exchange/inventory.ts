@@ -9,7 +9,6 @@
 // too. The inventory also decides which spans the retention keeps, so a node stores exactly the
 // spans that it compares.
 
-import { toHex } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
 import type { Millis } from "#base/time/time";
 import type { NodeContext } from "#mesh/node-context";
@@ -273,7 +272,7 @@ export class Inventory {
 
     for (const { startMs, hash: bytes } of published.filter((span) => span.startMs >= fromMs)) {
       const span = { origin, tier, startMs };
-      const hash = toHex(bytes);
+      const hash = bytes.toHex();
       if (before !== undefined && carryOver(span, hash, before, spans)) continue;
 
       if (this.verified.trust(span, hash)) {

@@ -6,7 +6,7 @@
 // "closed" once the node that recorded it (its "origin") has completed it. Its "manifest" lists the
 // hashes of all its data, so the manifest's own hash identifies the whole span.
 
-import { equalBytes, fromHex, toHex } from "#base/bytes/bytes";
+import { equalBytes, fromHex } from "#base/bytes/bytes";
 import type { Change } from "#base/change";
 import type { NodeId } from "#base/id";
 import type { Millis } from "#base/time/time";
@@ -65,7 +65,7 @@ export function lastHistoryChange(replica: Replica, node: NodeId): Change {
 }
 
 function hashOf({ ports }: Replica, tier: Tier, value: Published): string {
-  return `${tier} ${toHex(ports.hash(historyTable.encode(value)))}`;
+  return `${tier} ${ports.hash(historyTable.encode(value)).toHex()}`;
 }
 
 /**

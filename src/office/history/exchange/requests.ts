@@ -2,7 +2,6 @@
 // requests of peers on to the `SegmentServer`. Every request is answered, and it is the sender that
 // limits its rate.
 
-import { toHex } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
 import { pause } from "#base/time/deadline";
 import { type Millis, SECOND_MS } from "#base/time/time";
@@ -138,7 +137,7 @@ export class HistoryRequests {
       const { wanted, origin, tier, startMs, hashes } = message;
       const [offered] = wanted === "manifest" ? hashes : [];
       if (offered !== undefined)
-        this.onOffer(from, { origin, tier, startMs, hash: toHex(offered) });
+        this.onOffer(from, { origin, tier, startMs, hash: offered.toHex() });
     }
   }
 }

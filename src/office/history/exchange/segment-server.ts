@@ -7,7 +7,6 @@
 // - A segment is unsealed until it is known to be complete.
 // - A block is a numbered piece of an imported file's readings.
 
-import { toHex } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
 import type { Hash } from "#base/rendezvous";
 import type { Millis } from "#base/time/time";
@@ -71,7 +70,7 @@ export class SegmentServer {
    * Returns the hash of a span's manifest in hex. Peers with the same segments get the same hash.
    */
   manifestHash(span: SpanId, heads = this.heads(span)): string {
-    return toHex(this.hash(encodeManifest(this.manifest(span, heads))));
+    return this.hash(encodeManifest(this.manifest(span, heads))).toHex();
   }
 
   /** Builds the reply to a request. `rest` is "more" if the data exceeds the size of one reply. */
@@ -117,13 +116,13 @@ export class SegmentServer {
   }
 
   private *requestedSegments(request: HistoryRequest): IterableIterator<Uint8Array> {
-    const hashes = new Set(request.hashes.map(toHex));
+    const hashes = new Set(request.hashes.map((hash) => hash.toHex()));
     const heads = this.headsWith(request, [...hashes]);
     for (const hash of hashes) {
       const head = heads.get(hash);
       if (head === undefined) continue;
       const range = { ...head, fromMs: head.startMs, toMs: head.startMs + 1 };
-      for (const row of this.file.segments(range)) if (toHex(row.hash) === hash) yield row.body;
+      for (const row of this.file.segments(range)) if (row.hash.toHex() === hash) yield row.body;
     }
   }
 
@@ -136,7 +135,7 @@ export class SegmentServer {
     const known = this.cachedHeads.get(key);
     if (known !== undefined && hashes.every((hash) => known.has(hash))) return known;
 
-    const heads = new Map(this.heads(span).map((head) => [toHex(head.hash), head]));
+    const heads = new Map(this.heads(span).map((head) => [head.hash.toHex(), head]));
     if (this.cachedHeads.size >= CACHED_SPANS_MAX) this.cachedHeads.clear();
     this.cachedHeads.set(key, heads);
     return heads;

@@ -3,7 +3,6 @@
 // Each request is saved in pieces that are called blocks. `row` counts the blocks
 // and readings so far. They only take effect when `finish` writes that row to `importTable`.
 
-import { toHex } from "#base/bytes/bytes";
 import { refusal } from "#base/problems/refusals";
 import { fitToRange, unitOf } from "#base/readings/kind";
 import { DAY_MS, SECOND_MS } from "#base/time/time";
@@ -64,7 +63,7 @@ export class ImportUpload {
     // Hash the request, so that `finish` can recognise a file that was imported before. The number
     // of past readings is included, so a file counts as new once more of it can be imported.
     const numbers = offsets.concat(values, ...Object.values(summaries ?? {}));
-    const numbersHash = toHex(context.hash(new Uint8Array(new Float64Array(numbers).buffer)));
+    const numbersHash = context.hash(new Uint8Array(new Float64Array(numbers).buffer)).toHex();
     const content = [sensor, kind, start, numbersHash, past.length];
     this.hashes.push(sha256Of(context, JSON.stringify(content)));
   }
