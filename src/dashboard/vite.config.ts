@@ -80,6 +80,9 @@ export default defineConfig({
             // The polyfills must run first, so they need their own chunk. In the main file, they
             // would only run after that file's imports.
             { name: "old-browser", test: /old-browser/ },
+            // The rest of the first download is one file, which compresses better than the dozens
+            // of small ones into which it would otherwise be split.
+            { name: "app", tags: ["$initial"] },
             // One request fetches all catalogues of a language. For example,
             // src/locales/pt-PT/common.json goes into the chunk "pt-PT". English and the rule
             // messages are excluded, because they are part of the first download.
