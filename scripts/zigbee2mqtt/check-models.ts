@@ -9,36 +9,8 @@ import { offersOf } from "#firmware-bridge/mqtt/offers";
 import { MqttValve } from "#firmware-bridge/mqtt/valve";
 import { VALVE_MODELS } from "#firmware-bridge/mqtt/valve-models";
 import { FakeBroker } from "#test/support/fakes/broker";
-import { allModels, convert } from "./models.ts";
+import { allModels, convert, type Expose, type Model, type State } from "./models.ts";
 
-/** One value of a model, or a group of values, as zigbee-herdsman-converters describes it. */
-interface Expose {
-  readonly type: string;
-  readonly name?: string;
-  readonly property: string;
-  readonly access: number;
-  readonly category?: string;
-  readonly endpoint?: string;
-  readonly unit?: string;
-  readonly values?: readonly string[];
-  readonly value_on?: unknown;
-  readonly value_off?: unknown;
-  readonly value_min?: number;
-  readonly value_max?: number;
-  readonly features?: readonly Expose[];
-}
-
-interface Model {
-  readonly model: string;
-  readonly vendor: string;
-  readonly description: string;
-  readonly definition: { readonly whiteLabel?: readonly { readonly model: string }[] };
-  readonly exposes: readonly Expose[];
-  readonly messages: readonly { readonly topic: string; readonly payload: string }[];
-}
-
-/** The fields that Zigbee2MQTT reports for a device. */
-type State = Record<string, unknown>;
 /** The topic or key of a message that a driver has sent, and its value. */
 type Sent = [string, number | string];
 type ValveSettings = ConstructorParameters<typeof MqttValve>[0];
@@ -282,7 +254,7 @@ async function reachesRadio(model: Model, feature: Expose, value: Sent[1], state
   const { value_min = -Infinity, value_max = Infinity } = feature;
   if (Number(value) < value_min || Number(value) > value_max) return false;
 
-  const { calls } = await convert(model, feature.name, value, state);
+  const { calls } = await convert(model, feature.name ?? feature.property, value, state);
   const written = /"(?:systemMode|\w+Setpoint)":(\d+)/.exec(calls.join())?.[1];
   if (!written) return calls.length > 0;
   return Number(written) === (SYSTEM_MODES[value] ?? Number(value) * 100);
@@ -338,7 +310,7 @@ async function check(model: Model): Promise<Record<string, string>> {
 // Some converters wait on a timer that does not keep the process alive.
 setInterval(() => {}, 1_000);
 
-const models: readonly Model[] = await allModels();
+const models = await allModels();
 const byResult = new Map<string, string[]>();
 const opened: string[] = [];
 for (const model of models) {

@@ -4,7 +4,7 @@ import { existsSync, rmSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
 
-export const VERSION = "2.14.1";
+const VERSION = "2.14.1";
 const NODE = "24";
 const CACHE = join(
   process.env.XDG_CACHE_HOME ?? join(homedir(), ".cache"),
@@ -12,14 +12,15 @@ const CACHE = join(
 );
 
 /** Returns a folder with `bin/node` and `node_modules`. Throws if the installation fails. */
-export function installZigbee2mqtt() {
+export function installZigbee2mqtt(): string {
   const folder = join(CACHE, VERSION);
   const done = join(folder, "installed");
   if (existsSync(done)) return folder;
   console.log(`Installing Zigbee2MQTT ${VERSION} in ${folder} ...`);
   rmSync(folder, { recursive: true, force: true });
   const env = { ...process.env, PATH: `${join(folder, "bin")}:${process.env.PATH}` };
-  const run = (program, ...args) => execFileSync(program, args, { stdio: "inherit", env });
+  const run = (program: string, ...args: string[]) =>
+    execFileSync(program, args, { stdio: "inherit", env });
   const channel = ["--override-channels", "--channel", "conda-forge"];
   run("micromamba", "create", "-qy", "-p", folder, ...channel, `nodejs=${NODE}`);
   run("npm", "install", "--prefix", folder, "--ignore-scripts", `zigbee2mqtt@${VERSION}`);

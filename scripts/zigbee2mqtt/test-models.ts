@@ -15,8 +15,9 @@ const folder = installZigbee2mqtt();
 const data = mkdtempSync(join(tmpdir(), "watercooler-zigbee-models-"));
 writeFileSync(join(data, "configuration.yaml"), JSON.stringify(CONFIGURATION));
 
+// The checker imports our drivers, so it needs our Node.js instead of the one for Zigbee2MQTT.
 const checker = fileURLToPath(new URL("check-models.ts", import.meta.url));
-const { status } = spawnSync(join(folder, "bin", "node"), [checker], {
+const { status } = spawnSync(process.execPath, [checker], {
   cwd: folder,
   stdio: "inherit",
   env: { ...process.env, ZIGBEE2MQTT_DATA: data },

@@ -11,8 +11,9 @@ export const NAMES = ["thermometer", "motion", "window", "plug", "valve", "leak"
 export type ZigbeeName = (typeof NAMES)[number];
 type Attributes = Readonly<Record<string, number>>;
 
-interface StickMessage {
+export interface StickMessage {
   readonly name: ZigbeeName | "stick";
+  readonly cluster?: string;
   readonly values: Attributes;
   readonly isCommand?: boolean;
   readonly isSetting?: boolean;
