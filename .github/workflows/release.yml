@@ -106,7 +106,8 @@ jobs:
             sudo nsenter --net=/run/netns/office curl -fsS -o /dev/null "http://10.78.0.2:8080$path"
           done
 
-  # Only this job gets the key. It installs nothing, and runs no code of a dependency or of the build.
+  # Only this job gets the key. It installs no npm package, and runs no code of a dependency or of
+  # the build.
   sign:
     needs: install
     runs-on: ubuntu-latest
@@ -115,6 +116,12 @@ jobs:
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
+      # The script is TypeScript, which the runner's own Node.js may be too old for. Other jobs can
+      # write to the cache, so this job doesn't read it.
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
+          package-manager-cache: false
       - uses: actions/download-artifact@v7
         with:
           name: packages

@@ -5,7 +5,11 @@ import { inRepository } from "../support/repository.ts";
 export interface WorkflowStep {
   readonly run?: string;
   readonly uses?: string;
-  readonly with?: { readonly name?: string };
+  readonly with?: {
+    readonly name?: string;
+    readonly "node-version"?: number;
+    readonly "package-manager-cache"?: boolean;
+  };
 }
 
 interface Job {

@@ -21,6 +21,16 @@ test("only the job that signs gets the key, and it runs no npm package", () => {
   assert.deepEqual(npmLines("sign"), []);
 });
 
+test("the job that signs sets up Node.js first, without a cache that other jobs can write", () => {
+  const steps = jobs.sign?.steps ?? [];
+  const firstCommand = steps.findIndex(({ run }) => run !== undefined);
+  const setup = steps
+    .slice(0, firstCommand)
+    .find(({ uses }) => uses?.startsWith("actions/setup-node"));
+
+  assert.deepEqual(setup?.with, { "node-version": 26, "package-manager-cache": false });
+});
+
 test("nothing is signed or published before the packages have been installed", () => {
   const waitsForInstall = (job: string): boolean => {
     const previous = jobs[job]?.needs;
