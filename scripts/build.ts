@@ -4,9 +4,10 @@
 import { spawn } from "node:child_process";
 import { cpSync, mkdirSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { fileURLToPath, pathToFileURL } from "node:url";
+import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 import { buildClient, CLIENT_FOLDER } from "./bundle/client.ts";
+import { DESCRIBED_FOLDER, importBuilt } from "./bundle/described.ts";
 import { writeNotices } from "./bundle/notices.ts";
 import { bundleOptions } from "./bundle/options.ts";
 import { renderManual, writeManual } from "./manual/build.ts";
@@ -34,8 +35,8 @@ const DESCRIBING = [
 ];
 const isForPi = process.argv.includes("--low-memory");
 
-function run(name, args) {
-  return new Promise((resolve, reject) => {
+function run(name: string, args: readonly string[]) {
+  return new Promise<void>((resolve, reject) => {
     const child = spawn(process.execPath, args, { stdio: "inherit" });
     child.once("error", reject);
     child.once("exit", (code) =>
@@ -44,7 +45,7 @@ function run(name, args) {
   });
 }
 
-const packageFile = (...parts) => join("node_modules", ...parts);
+const packageFile = (...parts: string[]) => join("node_modules", ...parts);
 
 /**
  * Writes the JSON Schema of the configuration and the OpenAPI document. The modules that describe
@@ -54,7 +55,7 @@ async function describe() {
   await build({
     entryPoints: DESCRIBING,
     entryNames: "[name]",
-    outdir: "dist/describe",
+    outdir: DESCRIBED_FOLDER,
     bundle: true,
     splitting: true,
     format: "esm",
@@ -62,9 +63,8 @@ async function describe() {
     packages: "external",
   });
 
-  const built = (name) => import(pathToFileURL(join(root, "dist/describe", name)).href);
-  (await built("json-schema.js")).writeJsonSchema(SCHEMA);
-  (await built("describe-api.js")).writeOpenApi(OPENAPI);
+  (await importBuilt("json-schema.js")).writeJsonSchema(SCHEMA);
+  (await importBuilt("describe-api.js")).writeOpenApi(OPENAPI);
 }
 
 async function bundle() {
@@ -96,9 +96,9 @@ function copyLocales() {
 }
 
 /** Builds these parts at the same time. Ends the process if one of them fails. */
-async function buildTogether(...parts) {
+async function buildTogether(...parts: (() => Promise<void>)[]) {
   const results = await Promise.allSettled(parts.map((part) => part()));
-  const failures = results.filter(({ status }) => status === "rejected");
+  const failures = results.filter((result) => result.status === "rejected");
   for (const { reason } of failures) console.error(`build: ${reason.message}`);
   if (failures.length > 0) process.exit(1);
 }
@@ -108,7 +108,7 @@ async function buildEverything() {
   rmSync("dist/cache", { recursive: true, force: true });
   mkdirSync("dist/cache", { recursive: true });
   // Other tools also write to dist, so remove only these.
-  for (const own of [SCHEMA, "dist/describe", "dist/app", "dist/dashboard", CLIENT_FOLDER]) {
+  for (const own of [SCHEMA, DESCRIBED_FOLDER, "dist/app", "dist/dashboard", CLIENT_FOLDER]) {
     rmSync(own, { recursive: true, force: true });
   }
 

@@ -1,13 +1,15 @@
 // "npm run dev": runs the demo office behind Vite's development server. Vite reloads the dashboard
 // in the open browser, and this script rebuilds and restarts the demo when server code changes.
 // Arguments are passed to the demo, as in "npm run dev -- --nodes 2".
+import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { createLogger, createServer } from "vite";
+import { createLogger, createServer, type Plugin } from "vite";
+import type { DemoDocument } from "#demo/schemas";
 import { liveManual } from "./manual/dev-server.ts";
 
 const ROOT = fileURLToPath(new URL("..", import.meta.url));
@@ -18,28 +20,34 @@ const API_PATHS = "^/(v1/|mcp|metrics|openapi\\.json|manifest\\.json)";
 /** Editors and git change several files at once, and one restart is enough for all of them. */
 const DEBOUNCE_MS = 200;
 
+/** The part of the output of "watercooler demo --json" that this script needs. */
+interface RunningDemo extends Pick<DemoDocument, "administrator"> {
+  readonly dashboard: string;
+}
+
 const stopping = new AbortController();
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => stopping.abort());
 
 /** Starts a script with Node.js. The script is asked to stop when this process is. */
-function startNode(args, stdout) {
+function startNode(args: readonly string[], stdout: "pipe" | "inherit") {
   const child = spawn(process.execPath, args, { cwd: ROOT, stdio: ["ignore", stdout, "inherit"] });
   const stop = () => child.kill("SIGINT");
   stopping.signal.addEventListener("abort", stop);
 
-  const ended = once(child, "exit").then(([code]) => {
+  const ended = once(child, "exit").then(() => {
     stopping.signal.removeEventListener("abort", stop);
-    return code;
+    return child.exitCode;
   });
   return { output: child.stdout, stop, ended };
 }
 
 /** Starts the demo. `ready` resolves with its JSON document, or with undefined if it fails. */
-function startDemo(moreArgs) {
+function startDemo(moreArgs: readonly string[]) {
   const args = ["bin/watercooler.js", "demo", ...process.argv.slice(2), ...moreArgs, "--json"];
   const { output, stop, ended } = startNode(args, "pipe");
+  assert.ok(output);
 
-  const ready = new Promise((resolve) => {
+  const ready = new Promise<RunningDemo | undefined>((resolve) => {
     let text = "";
     const lines = createInterface({ input: output });
     lines.on("line", (line) => {
@@ -52,7 +60,7 @@ function startDemo(moreArgs) {
 }
 
 /** The built dashboard lists its files so that a browser can cache them. Here there are none. */
-const emptyFileList = {
+const emptyFileList: Plugin = {
   name: "empty-file-list",
   configureServer({ middlewares }) {
     middlewares.use("/files.json", (_, response) => response.end("[]"));
@@ -69,7 +77,7 @@ function loggerWithoutProxyErrors() {
   return logger;
 }
 
-async function startVite(target) {
+async function startVite(target: string) {
   const vite = await createServer({
     configFile: join(DASHBOARD, "vite.config.ts"),
     plugins: [emptyFileList, liveManual],
@@ -86,7 +94,7 @@ async function startVite(target) {
   return vite.listen();
 }
 
-function isServerCode(path) {
+function isServerCode(path: string) {
   const isSource = SOURCES.some((folder) => path.startsWith(folder));
   return isSource && !path.startsWith(DASHBOARD) && /\.(ts|json)$/.test(path);
 }
@@ -103,8 +111,9 @@ if (office === undefined) process.exit((await demo.ended) ?? 1);
 
 const vite = await startVite(office.dashboard);
 const { name, password } = office.administrator;
+const { port } = new URL(office.dashboard);
 console.log(`
-  Dashboard   ${vite.resolvedUrls.local[0]}
+  Dashboard   ${vite.resolvedUrls?.local[0]}
   Sign in     as ${name}, with the password "${password}"
 
 Changes in src/dashboard appear in the browser. Changes to server code restart the demo with fresh
@@ -123,7 +132,7 @@ async function restartDemo() {
   await demo.ended;
   if (stopping.signal.aborted) return;
 
-  demo = startDemo(["--port", new URL(office.dashboard).port]);
+  demo = startDemo(["--port", port]);
   const isRunning = (await demo.ready) !== undefined;
   if (isRunning) console.log("The demo is running again. If you were signed in, sign in again.");
   else if (!stopping.signal.aborted) console.error("The demo failed. Fix the error above.");

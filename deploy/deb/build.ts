@@ -24,18 +24,25 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { fileURLToPath, pathToFileURL } from "node:url";
+import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { gzipSync } from "node:zlib";
+import type { CliDeps } from "#cli/deps";
+import { importBuilt } from "../../scripts/bundle/described.ts";
+import { manifestOf } from "../../scripts/bundle/manifest.ts";
 import { allBundled } from "../../scripts/bundle/shipped-packages.ts";
+import type { Schema } from "../../scripts/reference/schema.ts";
+import { describeFailure } from "../release/failure.ts";
 import { SOURCES } from "../release/key.ts";
 import { copyright } from "./copyright.ts";
-import { commandsManual, configurationManual } from "./manual.ts";
+import { commandsManual, configurationManual, type Edition } from "./manual.ts";
 import { checkImports, copyModules } from "./modules.ts";
 import {
   ARCHITECTURES,
+  type Architecture,
   addRuntime,
   binaries,
+  isArchitecture,
   librariesOf,
   nodeVersion,
   officialNode,
@@ -54,27 +61,40 @@ const SCRIPTS = ["preinst", "postinst", "prerm", "postrm"];
 const SHELL_SCRIPT = Buffer.from("#!/bin/sh");
 const PERMISSIONS = { folder: 0o755, file: 0o644, program: 0o755 };
 
-const own = (name) => readFileSync(join(FILES, name), "utf8");
-/** Compressed without a time stamp, for reproducible builds. */
-const packed = (text) => gzipSync(text, { level: 9 });
+interface About extends Edition {
+  readonly changelog: string;
+  /** The date in seconds since 1970. */
+  readonly epoch: number;
+}
 
-function put(stage, path, content) {
+interface PackageOptions {
+  readonly out: string;
+  readonly compression: string;
+  readonly node: string | undefined;
+  readonly sources: string;
+}
+
+const own = (name: string) => readFileSync(join(FILES, name), "utf8");
+/** Compressed without a time stamp, for reproducible builds. */
+const packed = (text: string | Buffer) => gzipSync(text, { level: 9 });
+
+function put(stage: string, path: string, content: string | Buffer) {
   const file = join(stage, path);
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(file, content);
 }
 
 /** The version and its date, which becomes the date of all files in the package. */
-function aboutOf(version) {
+function aboutOf(version: string | undefined): About {
   const changelog = own("changelog");
   const [, newest] = /^watercooler \((.+?)\)/.exec(changelog) ?? [];
-  const ours = JSON.parse(readFileSync("package.json", "utf8")).version;
+  const ours = manifestOf(".").version;
   if (newest !== ours) {
     throw new Error(
       `${FILES}/changelog starts with version ${newest}, but package.json has ${ours}`,
     );
   }
-  const [, date] = /^ -- .*> {2}(.+)$/m.exec(changelog) ?? [];
+  const [, date = ""] = /^ -- .*> {2}(.+)$/m.exec(changelog) ?? [];
   const epoch = Number(process.env.SOURCE_DATE_EPOCH ?? Date.parse(date) / 1_000);
   if (!Number.isInteger(epoch)) throw new Error(`no date in ${FILES}/changelog`);
   return {
@@ -90,13 +110,13 @@ function aboutOf(version) {
  * same version, apt would keep the installed package.
  */
 function buildVersion() {
-  const { version } = JSON.parse(readFileSync("package.json", "utf8"));
+  const { version } = manifestOf(".");
   const format = ["log", "-1", "--format=%cd", "--date=format-local:%Y%m%d%H%M"];
-  const options = { env: { ...process.env, TZ: "UTC" }, encoding: "utf8" };
+  const options = { env: { ...process.env, TZ: "UTC" }, encoding: "utf8" } as const;
   return `${version}+${execFileSync("git", format, options).trim()}`;
 }
 
-function addProgram(stage, { version }) {
+function addProgram(stage: string, { version }: About) {
   const program = join(stage, PROGRAM);
   for (const path of ["bin", "dist/app", "dist/dashboard", "dist/watercooler.schema.json"]) {
     cpSync(path, join(program, path), {
@@ -112,27 +132,26 @@ function addProgram(stage, { version }) {
 }
 
 /** The commands and the shell completion. Only names and descriptions are read, no command runs. */
-async function commandLine(version) {
-  const built = (path) => import(pathToFileURL(join("dist/describe", path)).href);
+async function commandLine(version: string) {
   const [{ createProgram }, { completionScript }] = await Promise.all([
-    built("program.js"),
-    built("completion.js"),
+    importBuilt("program.js"),
+    importBuilt("completion.js"),
   ]);
   const silent = { version, stdout: () => {}, stderr: () => {}, env: {} };
-  const program = await createProgram(silent, () => {});
+  const program = await createProgram(silent as unknown as CliDeps, () => {});
   return { program, completion: completionScript(program) };
 }
 
-async function addManuals(stage, about) {
+async function addManuals(stage: string, about: About) {
   const { program, completion } = await commandLine(about.version);
   put(stage, COMPLETION, completion);
-  const schema = JSON.parse(readFileSync("dist/watercooler.schema.json", "utf8"));
+  const schema: Schema = JSON.parse(readFileSync("dist/watercooler.schema.json", "utf8"));
   put(stage, "usr/share/man/man1/watercooler.1.gz", packed(commandsManual(program, about)));
   const keys = configurationManual(schema, about);
   put(stage, "usr/share/man/man5/watercooler.yaml.5.gz", packed(keys));
 }
 
-function addSystem(stage, about) {
+function addSystem(stage: string, about: About) {
   cpSync(TREE, stage, { recursive: true });
   put(stage, "usr/share/watercooler/watercooler.yaml", own("watercooler.yaml"));
   put(stage, "usr/lib/sysusers.d/watercooler.conf", readFileSync("systemd/sysusers.conf"));
@@ -155,20 +174,21 @@ function addSystem(stage, about) {
 }
 
 /** The installer, and the apt source if releases are set up. postinst links it into /etc/apt. */
-function addInstaller(stage, sources) {
+function addInstaller(stage: string, sources: string) {
   put(stage, "usr/share/watercooler/install.sh", readFileSync("deploy/install.sh"));
   if (sources === "none" || (sources === SOURCES && !existsSync(SOURCES))) return;
   put(stage, "usr/share/watercooler/watercooler.sources", readFileSync(sources));
 }
 
 /** All paths in a folder, sorted, with each folder before its content. */
-const listOf = (folder) => readdirSync(folder, { recursive: true }).sort();
+const listOf = (folder: string) =>
+  readdirSync(folder, { recursive: true, encoding: "utf8" }).sort();
 
-function setPermissions(stage, epoch) {
-  const isProgram = (path) =>
+function setPermissions(stage: string, epoch: number) {
+  const isProgram = (path: string) =>
     path === `${PROGRAM}/node` ||
     readFileSync(join(stage, path)).subarray(0, SHELL_SCRIPT.length).equals(SHELL_SCRIPT);
-  const modeOf = (path) => {
+  const modeOf = (path: string) => {
     if (lstatSync(join(stage, path)).isDirectory()) return PERMISSIONS.folder;
     return isProgram(path) ? PERMISSIONS.program : PERMISSIONS.file;
   };
@@ -180,7 +200,7 @@ function setPermissions(stage, epoch) {
 
 const BLOCK_BYTES = 1_024;
 
-function addControl(stage, arch, { version }) {
+function addControl(stage: string, arch: Architecture, { version }: About) {
   const files = listOf(stage).filter((path) => lstatSync(join(stage, path)).isFile());
   const sizeKib = listOf(stage).reduce((sum, path) => {
     const stat = lstatSync(join(stage, path));
@@ -193,27 +213,31 @@ function addControl(stage, arch, { version }) {
     return `${sum}  ${path}\n`;
   });
   const libraries = librariesOf(binaries(join(stage, PROGRAM)));
-  const values = {
+  const values: Record<string, string> = {
     VERSION: version,
     ARCH: arch,
     SIZE: String(sizeKib),
     NODE: nodeVersion(arch),
     LIBRARIES: libraries.join(", "),
   };
-  const control = own("control").replace(/@(\w+)@/g, (_, name) => values[name]);
+  const control = own("control").replace(
+    /@(\w+)@/g,
+    (whole, name: string) => values[name] ?? whole,
+  );
   put(stage, "DEBIAN/control", control);
   put(stage, "DEBIAN/md5sums", sums.join(""));
   for (const script of SCRIPTS) put(stage, join("DEBIAN", script), own(script));
 }
 
-async function fill(stage, about, sources) {
+async function fill(stage: string, about: About, sources: string) {
   addProgram(stage, about);
   await addManuals(stage, about);
   addSystem(stage, about);
   addInstaller(stage, sources);
 }
 
-async function buildPackage(arch, about, { out, compression, node, sources }) {
+async function buildPackage(arch: Architecture, about: About, options: PackageOptions) {
+  const { out, compression, node, sources } = options;
   const startedMs = performance.now();
   const work = mkdtempSync(join(tmpdir(), "watercooler-deb-"));
   const stage = join(work, "stage");
@@ -243,7 +267,7 @@ const { values } = parseArgs({
 });
 const { arch, node, stage, version } = values;
 const { out = "dist/packages", compression = "xz", sources = SOURCES } = values;
-if (arch !== undefined && ARCHITECTURES[arch] === undefined) {
+if (arch !== undefined && !isArchitecture(arch)) {
   console.error(`--arch must be ${Object.keys(ARCHITECTURES).join(" or ")}`);
   process.exit(2);
 }
@@ -252,7 +276,9 @@ try {
     throw new Error("the program is not built yet. Run: npm run tool -- deb");
   if (stage === undefined) {
     const about = aboutOf(version ?? buildVersion());
-    for (const one of arch === undefined ? Object.keys(ARCHITECTURES) : [arch]) {
+    for (const one of arch === undefined
+      ? Object.keys(ARCHITECTURES).filter(isArchitecture)
+      : [arch]) {
       await buildPackage(one, about, { out, compression, node, sources });
     }
   } else {
@@ -261,7 +287,6 @@ try {
     setPermissions(stage, about.epoch);
   }
 } catch (error) {
-  // The output of a tool says more than our stack trace.
-  console.error(`Can't build the package: ${error.stderr?.trim() || error.message}`);
+  console.error(`Can't build the package: ${describeFailure(error)}`);
   process.exit(1);
 }

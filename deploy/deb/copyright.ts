@@ -2,13 +2,13 @@
 import { HOLDER, readLicences } from "../../scripts/bundle/licences.ts";
 
 /** Every Debian system has these texts, so the copyright file only refers to them. */
-const COMMON = {
+const COMMON: Record<string, string> = {
   "Apache-2.0": "/usr/share/common-licenses/Apache-2.0",
   "MPL-2.0": "/usr/share/common-licenses/MPL-2.0",
 };
 const FORMAT = "https://www.debian.org/doc/packaging-manuals/copyright-format/1.0/";
 
-const indented = (text) =>
+const indented = (text: string) =>
   text
     .trim()
     .split("\n")
@@ -16,7 +16,7 @@ const indented = (text) =>
     .join("\n");
 
 /** The licence text without the copyright holders, so that equal licences are listed once. */
-const words = (text) =>
+const words = (text: string) =>
   text
     .replaceAll("\r", "")
     .replace(HOLDER, "")
@@ -27,16 +27,16 @@ const words = (text) =>
 const MIT_START = /Permission is hereby granted, free of charge/;
 
 /** The part of a licence file that belongs to this licence, or all of it if that is unclear. */
-function partFor(licence, text) {
+function partFor(licence: string, text: string) {
   if (licence !== "MIT") return words(text);
   const from = text.search(MIT_START);
-  return from < 0 ? words(text) : words(text.slice(from).split(/\n\s*Apache License/)[0]);
+  return from < 0 ? words(text) : words(text.slice(from).split(/\n\s*Apache License/)[0] ?? "");
 }
 
 /** Returns the copyright file. `folders` are the bundled packages, `own` is our licence. */
-export function copyright(folders, own) {
-  const known = new Map();
-  const nameFor = (licence, text) => {
+export function copyright(folders: readonly string[], own: string): string {
+  const known = new Map<string, string>();
+  const nameFor = (licence: string, text: string) => {
     if (COMMON[licence] !== undefined) {
       known.set(licence, `On Debian systems the text is in ${COMMON[licence]}.`);
       return licence;
@@ -57,7 +57,7 @@ export function copyright(folders, own) {
     return name;
   };
   const ours = nameFor("MIT", words(own));
-  const stanza = (files, holders, licence, comment) =>
+  const stanza = (files: string, holders: readonly string[], licence: string, comment?: string) =>
     [
       `Files: ${files}`,
       `Copyright: ${holders.join("\n ")}`,

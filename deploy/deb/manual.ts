@@ -1,23 +1,33 @@
 // Writes the man pages from the program's commands and the schema of the configuration.
+import type { Command } from "commander";
 import { argumentsOf, EXIT_CODES, exampleOf } from "../../scripts/reference/parts.ts";
+import type { Schema } from "../../scripts/reference/schema.ts";
 
-const escaped = (text) =>
+/** The version and the date that the foot of each page shows. */
+export interface Edition {
+  readonly version: string;
+  readonly date: string;
+}
+
+type Terms = readonly (readonly [term: string, text: string])[];
+
+const escaped = (text: string) =>
   text
     .replaceAll("\\", "\\e")
     .replaceAll("-", "\\-")
     .replace(/^(['.])/gm, "\\&$1");
-const quoted = (text) => `"${escaped(text).replaceAll('"', "\\(dq")}"`;
-const bold = (text) => `\\fB${escaped(text)}\\fR`;
+const quoted = (text: string) => `"${escaped(text).replaceAll('"', "\\(dq")}"`;
+const bold = (text: string) => `\\fB${escaped(text)}\\fR`;
 /** An example, printed as it is typed. */
-const literal = (text) => `.PP\n.RS 4\n.nf\n${escaped(text)}\n.fi\n.RE`;
+const literal = (text: string) => `.PP\n.RS 4\n.nf\n${escaped(text)}\n.fi\n.RE`;
 
-const head = (name, section, { version, date, part }) =>
+const head = (name: string, section: number, { version, date, part }: Edition & { part: string }) =>
   `.TH ${name} ${section} ${date} ${quoted(`Watercooler ${version}`)} ${quoted(part)}`;
 
 /** An option or an argument with its description. */
-const entry = (term, text) => `.TP\n${bold(term)}\n${escaped(text)}`;
+const entry = (term: string, text: string) => `.TP\n${bold(term)}\n${escaped(text)}`;
 
-function commandText(command, path) {
+function commandText(command: Command, path: readonly string[]): string {
   const title = ["watercooler", ...path, ...argumentsOf(command)].join(" ");
   const operands = command.registeredArguments
     .filter(({ description }) => description !== "")
@@ -35,11 +45,11 @@ function commandText(command, path) {
   ].join("\n");
 }
 
-const ENVIRONMENT = [
+const ENVIRONMENT: Terms = [
   ["WATERCOOLER_CONFIG", "the path of the configuration file (--config takes precedence)"],
   ["WATERCOOLER_NODE", "the address of the Pi to connect to (--node takes precedence)"],
 ];
-const FILES = [
+const FILES: Terms = [
   ["/etc/watercooler/watercooler.yaml", "the configuration file of the service"],
   [
     "/var/lib/watercooler",
@@ -47,10 +57,10 @@ const FILES = [
   ],
   ["~/.config/watercooler/certificates", "the first certificate that each Pi's address presented"],
 ];
-const entries = (pairs) => pairs.map(([term, text]) => entry(term, text));
+const entries = (pairs: Terms) => pairs.map(([term, text]) => entry(term, text));
 
-/** The page watercooler(1). `program` is the commander object. */
-export function commandsManual(program, about) {
+/** The page watercooler(1). */
+export function commandsManual(program: Command, about: Edition): string {
   return [
     head("WATERCOOLER", 1, { ...about, part: "User Commands" }),
     ".SH NAME",
@@ -77,10 +87,10 @@ export function commandsManual(program, about) {
   ].join("\n");
 }
 
-const listed = (values) => values.map((value) => String(value)).join(", ");
+const listed = (values: readonly unknown[]) => values.map((value) => String(value)).join(", ");
 
 /** Describes the allowed values in a few words. */
-function typeText(schema) {
+function typeText(schema: Schema): string {
   if ("const" in schema) return String(schema.const);
   if (schema.enum !== undefined) return `one of ${listed(schema.enum)}`;
   const choices = schema.oneOf ?? schema.anyOf;
@@ -91,7 +101,7 @@ function typeText(schema) {
   return `${schema.type ?? "value"}${range}`;
 }
 
-function valueText(schema) {
+function valueText(schema: Schema) {
   const { description = "", default: preset, examples = [] } = schema;
   const isSimple = preset !== undefined && preset !== "" && typeof preset !== "object";
   return [
@@ -104,7 +114,7 @@ function valueText(schema) {
 }
 
 /** The keys of an object, each followed by the keys inside it. */
-function keysText(schema, prefix) {
+function keysText(schema: Schema, prefix: string): string[] {
   return Object.entries(schema.properties ?? {}).flatMap(([name, value]) => {
     const path = `${prefix}${name}`;
     if (value.type === "object" && value.properties !== undefined) {
@@ -115,8 +125,8 @@ function keysText(schema, prefix) {
 }
 
 /** The page watercooler.yaml(5), from the JSON Schema. */
-export function configurationManual(schema, about) {
-  const sections = Object.entries(schema.properties).map(([name, value]) =>
+export function configurationManual(schema: Schema, about: Edition): string {
+  const sections = Object.entries(schema.properties ?? {}).map(([name, value]) =>
     [
       `.SS ${quoted(name)}`,
       value.type === "object" ? escaped(value.description ?? "") : escaped(valueText(value)),

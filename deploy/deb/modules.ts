@@ -21,7 +21,7 @@ const DROPPED_PLACES = /node_modules\/(?:i2c-bus\/build|epoll\/build)$/;
 const DROPPED_FILES =
   /^(?:\.|index\.min\.js|test\.js|licen[cs]e|copying|changelog|readme|authors|history|makefile)/i;
 
-function copyFiles(from, to) {
+function copyFiles(from: string, to: string) {
   for (const entry of readdirSync(from, { withFileTypes: true })) {
     const path = join(from, entry.name);
     if (entry.isDirectory()) {
@@ -38,17 +38,17 @@ function copyFiles(from, to) {
 }
 
 /** Copies the packages outside the bundle to `program`, without their native modules. */
-export function copyModules(program) {
+export function copyModules(program: string): void {
   for (const folder of besideBundle()) copyFiles(folder, join(program, folder));
 }
 
 /** Throws if the bundle imports a package that is not in `program`. */
-export function checkImports(program) {
+export function checkImports(program: string): void {
   const app = join(program, "dist/app");
   const bare = /(?:from|import|import\(|require\()\s*["'](@[\w.-]+\/[\w.-]+|[a-z][\w.-]*)/g;
   const builtin = new Set(builtinModules);
   for (const file of readdirSync(app).filter((name) => name.endsWith(".js"))) {
-    for (const [, name] of readFileSync(join(app, file), "utf8").matchAll(bare)) {
+    for (const [, name = ""] of readFileSync(join(app, file), "utf8").matchAll(bare)) {
       if (builtin.has(name) || !EXTERNAL.includes(name)) continue;
       if (existsSync(join(program, "node_modules", name))) continue;
       throw new Error(`${file} imports "${name}", which is missing in the package`);

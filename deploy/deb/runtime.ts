@@ -1,5 +1,5 @@
 // The architecture-specific files: Node.js and the native modules for it.
-import { execFileSync } from "node:child_process";
+import { type ExecFileSyncOptions, execFileSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 
@@ -11,10 +11,18 @@ export const ARCHITECTURES = {
   arm64: { node: "arm64", gnu: "aarch64-linux-gnu", compiler: "g++-aarch64-linux-gnu" },
 };
 
-/** Returns the version of Node.js that is pinned for "amd64" or "arm64", such as "26.15.1". */
-export function nodeVersion(arch) {
+export type Architecture = keyof typeof ARCHITECTURES;
+
+export function isArchitecture(name: string): name is Architecture {
+  return Object.hasOwn(ARCHITECTURES, name);
+}
+
+/** Returns the version of Node.js that is pinned for an architecture, such as "26.15.1". */
+export function nodeVersion(arch: Architecture): string {
   const pin = new RegExp(`^\\w+ +node-v([\\d.]+)-linux-${ARCHITECTURES[arch].node}\\.`, "m");
-  return pin.exec(PINS)[1];
+  const [, version] = pin.exec(PINS) ?? [];
+  if (version === undefined) throw new Error(`deploy/deb/node.sha256 has no Node.js for ${arch}`);
+  return version;
 }
 
 /** The npm packages that have no binary, with the name of their only source file. */
@@ -25,10 +33,13 @@ const COMPILER_OPTIONS = [
   ...["-fno-strict-aliasing", "-DBUILDING_NODE_EXTENSION", "-Inode_modules/nan"],
 ];
 
-const run = (file, args, options = {}) =>
-  execFileSync(file, args, { encoding: "utf8", stdio: ["ignore", "pipe", "pipe"], ...options });
+const run = (
+  file: string,
+  args: readonly string[],
+  options: Pick<ExecFileSyncOptions, "stdio"> = {},
+) => execFileSync(file, args, { encoding: "utf8", stdio: ["ignore", "pipe", "pipe"], ...options });
 
-const isHere = (tool) => {
+const isHere = (tool: string) => {
   try {
     run("sh", ["-c", `command -v ${tool}`]);
     return true;
@@ -38,7 +49,7 @@ const isHere = (tool) => {
 };
 
 /** The name of a compiler tool for an architecture. */
-function tool(name, arch) {
+function tool(name: string, arch: Architecture) {
   const { gnu, compiler, node } = ARCHITECTURES[arch];
   const cross = `${gnu}-${name}`;
   if (isHere(cross)) return cross;
@@ -47,19 +58,19 @@ function tool(name, arch) {
 }
 
 /** Copies a binary without its symbols. */
-function copyStripped(arch, from, to) {
+function copyStripped(arch: Architecture, from: string, to: string) {
   mkdirSync(dirname(to), { recursive: true });
   run(tool("strip", arch), ["--strip-unneeded", "-R", ".comment", "-R", ".note", "-o", to, from]);
 }
 
 /** Unpacks the pinned Node.js into a folder, and returns the folder. */
-export function officialNode(arch, folder) {
+export function officialNode(arch: Architecture, folder: string): string {
   run("sh", ["deploy/deb/node.sh", arch, folder], { stdio: ["ignore", "inherit", "pipe"] });
   return folder;
 }
 
 /** Copies the Node.js in the folder `node` to `program`, with the native modules for it. */
-export function addRuntime(program, node, arch) {
+export function addRuntime(program: string, node: string, arch: Architecture): void {
   const processor = ARCHITECTURES[arch].node;
   copyStripped(arch, join(node, "bin/node"), join(program, "node"));
   for (const [name, file] of Object.entries(COMPILED)) {
@@ -79,26 +90,29 @@ export function addRuntime(program, node, arch) {
 }
 
 /** All architecture-specific files in `program`. */
-export function binaries(program) {
-  return readdirSync(program, { recursive: true })
+export function binaries(program: string): string[] {
+  return readdirSync(program, { recursive: true, encoding: "utf8" })
     .filter((path) => path === "node" || path.endsWith(".node"))
     .map((path) => join(program, path))
     .sort();
 }
 
 /** The system libraries that these files need, in Debian's notation. */
-export function librariesOf(files) {
+export function librariesOf(files: readonly string[]): string[] {
   const wanted = files.flatMap((file) =>
     [...run("readelf", ["-W", "-V", file]).matchAll(/\b(GLIBC|GLIBCXX|GCC)_([\d.]+)/g)].map(
-      ([, library, version]) => ({ library, version }),
+      ([, library, version = ""]) => ({ library, version }),
     ),
   );
-  const newest = (name) =>
-    wanted
+  const newest = (name: string) => {
+    const found = wanted
       .filter(({ library }) => library === name)
       .map(({ version }) => version)
       .sort((one, other) => one.localeCompare(other, "en", { numeric: true }))
       .at(-1);
+    if (found === undefined) throw new Error(`the binaries name no version of ${name}`);
+    return found;
+  };
   return [
     "libatomic1",
     `libc6 (>= ${newest("GLIBC")})`,
@@ -108,11 +122,12 @@ export function librariesOf(files) {
 }
 
 /** The first GCC version whose libstdc++ has these symbols (GCC's ABI history). */
-function compilerOf(symbols) {
+function compilerOf(symbols: string) {
   const first = { 21: "5", 22: "6", 23: "7", 24: "7", 25: "8", 26: "9", 27: "9", 28: "9" };
   const later = { 29: "11", 30: "12", 31: "13", 32: "13", 33: "14" };
+  const versions: Record<number, string> = { ...first, ...later };
   const minor = Number(symbols.split(".")[2] ?? 0);
-  const found = minor < 21 ? "5" : { ...first, ...later }[minor];
+  const found = minor < 21 ? "5" : versions[minor];
   if (found === undefined)
     throw new Error(
       `GLIBCXX_${symbols} is missing in the list of GCC versions in ${import.meta.url}`,

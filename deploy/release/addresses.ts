@@ -1,13 +1,25 @@
 // Writes the project's public addresses into the documentation, the installer and the package.
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 
+export interface Addresses {
+  readonly releases: string;
+  readonly repository: string;
+  /** A name and an email address, such as "Ana <ana@example.com>". */
+  readonly maintainer: string;
+}
+
+interface Block {
+  readonly requiredIn: readonly string[];
+  readonly lines: (addresses: Addresses) => readonly string[];
+}
+
 /** Records the addresses that were filled in, so that a later run can find and change them. */
 const SAVED = "deploy/release/addresses.json";
 const CONTROL = "deploy/deb/files/control";
-const OTHER_FILES = [CONTROL, "deploy/deb/files/changelog", "deploy/install.sh"];
+const OTHER_FILES = ["deploy/deb/files/changelog", "deploy/install.sh"];
 
 /** The texts that stand for the addresses until the maintainer has set up releases. */
-const PLACEHOLDERS = {
+const PLACEHOLDERS: Addresses = {
   releases: "RELEASE_URL",
   repository: "REPOSITORY",
   maintainer: "Watercooler authors <maintainers@watercooler.invalid>",
@@ -18,7 +30,7 @@ const PLACEHOLDERS = {
  * `<!-- NAME:start -->` and a line with `<!-- NAME:end -->`, which can be indented. Any page can
  * contain a block, and the pages in `requiredIn` must.
  */
-const BLOCKS = {
+const BLOCKS: Record<string, Block> = {
   install: {
     requiredIn: ["README.md", "docs/getting-started.md"],
     lines: ({ releases }) => [
@@ -35,10 +47,10 @@ const BLOCKS = {
   },
 };
 
-const emailOf = (maintainer) => /<(.+)>/.exec(maintainer)[1];
+const emailOf = (maintainer: string) => maintainer.replace(/^.*?<(.+)>$/, "$1");
 
-/** Returns `{ releases, repository, maintainer }` from the last run, or undefined. */
-export function savedAddresses() {
+/** Returns the addresses from the last run, or undefined. */
+export function savedAddresses(): Addresses | undefined {
   return existsSync(SAVED) ? JSON.parse(readFileSync(SAVED, "utf8")) : undefined;
 }
 
@@ -46,12 +58,12 @@ export function savedAddresses() {
  * Returns the new content of each file as `[path, text]`, without writing anything. Throws if a
  * page has lost its markers.
  */
-export function filesWith(addresses) {
+export function filesWith(addresses: Addresses): [path: string, text: string][] {
   const replace = addressReplacer(addresses);
-  const read = (path) => replace(readFileSync(path, "utf8"));
+  const read = (path: string) => replace(readFileSync(path, "utf8"));
 
-  const files = new Map(OTHER_FILES.map((path) => [path, read(path)]));
-  files.set(CONTROL, withHomepage(files.get(CONTROL), addresses.repository));
+  const files = new Map([[CONTROL, withHomepage(read(CONTROL), addresses.repository)]]);
+  for (const path of OTHER_FILES) files.set(path, read(path));
   for (const page of pages()) files.set(page, withBlocks(page, read(page), addresses));
   files.set(SAVED, `${JSON.stringify(addresses, null, 2)}\n`);
   return [...files];
@@ -65,10 +77,12 @@ function pages() {
 }
 
 /** Returns a function that replaces both the placeholders and the previous addresses in a text. */
-function addressReplacer(addresses) {
-  const replacements = new Map();
+function addressReplacer(addresses: Addresses) {
+  const replacements = new Map<string, string>();
   for (const previous of [PLACEHOLDERS, savedAddresses() ?? PLACEHOLDERS]) {
-    for (const name of Object.keys(PLACEHOLDERS)) replacements.set(previous[name], addresses[name]);
+    replacements.set(previous.releases, addresses.releases);
+    replacements.set(previous.repository, addresses.repository);
+    replacements.set(previous.maintainer, addresses.maintainer);
     replacements.set(emailOf(previous.maintainer), emailOf(addresses.maintainer));
   }
 
@@ -77,15 +91,15 @@ function addressReplacer(addresses) {
     .sort((a, b) => b.length - a.length)
     .map((text) => text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&"));
   const pattern = new RegExp(`(?<![\\w-])(?:${choices.join("|")})(?![\\w-])`, "g");
-  return (text) => text.replace(pattern, (found) => replacements.get(found));
+  return (text: string) => text.replace(pattern, (found) => replacements.get(found) ?? found);
 }
 
-function withHomepage(control, repository) {
+function withHomepage(control: string, repository: string) {
   if (/^Homepage:/m.test(control)) return control;
   return control.replace(/^Description:/m, `Homepage: ${repository}\nDescription:`);
 }
 
-function withBlocks(page, original, addresses) {
+function withBlocks(page: string, original: string, addresses: Addresses) {
   let text = original;
   for (const [name, { requiredIn, lines }] of Object.entries(BLOCKS)) {
     const start = `<!-- ${name}:start -->`;
@@ -101,7 +115,7 @@ function withBlocks(page, original, addresses) {
     }
 
     const content = [start, "", ...lines(addresses), "", end];
-    text = text.replace(block, (_, indent) =>
+    text = text.replace(block, (_, indent: string) =>
       content.map((line) => (indent + line).trimEnd()).join("\n"),
     );
   }

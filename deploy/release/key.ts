@@ -14,19 +14,23 @@ export const SOURCES = "deploy/watercooler.sources";
 /** The package's pin limits this component to itself. A repository can't rename its component. */
 export const COMPONENT = "watercooler";
 
+/** Calls gpg with these arguments and this standard input, and returns its output. */
+export type Gpg = (args: readonly string[], input?: string) => string;
+
 /** The text of the private key, or undefined if there is none. */
 export const privateKey = () =>
   process.env.RELEASE_KEY || (existsSync(KEY_FILE) ? readFileSync(KEY_FILE, "utf8") : undefined);
 
 /** Runs `use` with a function that calls gpg with a temporary, empty keyring. */
-export function withGpg(use) {
+export function withGpg<T>(use: (gpg: Gpg) => T): T {
   if (spawnSync("gpg", ["--version"]).error !== undefined) {
     throw new Error("GnuPG isn't installed. On Debian, run: sudo apt install gnupg");
   }
 
   const home = mkdtempSync(join(tmpdir(), "wc-gpg-"));
-  const options = { env: { ...process.env, GNUPGHOME: home }, encoding: "utf8", stdio: "pipe" };
-  const gpg = (args, input = "") =>
+  const env = { ...process.env, GNUPGHOME: home };
+  const options = { env, encoding: "utf8", stdio: "pipe" } as const;
+  const gpg: Gpg = (args, input = "") =>
     execFileSync("gpg", ["--batch", "--yes", "--quiet", ...args], { ...options, input });
   try {
     return use(gpg);
@@ -38,7 +42,7 @@ export function withGpg(use) {
 }
 
 /** The content of SOURCES. The fingerprint is written out, because a Pi may have no gpg. */
-export function sourcesText(gpg, url) {
+export function sourcesText(gpg: Gpg, url: string): string {
   const key = gpg(["--armor", "--export"]).trim().split("\n");
   return [
     `# Fingerprint: ${fingerprint(gpg)}`,
@@ -52,10 +56,14 @@ export function sourcesText(gpg, url) {
   ].join("\n");
 }
 
-const fingerprint = (gpg) => /^fpr:+(\w+):/m.exec(gpg(["--with-colons", "--list-keys"]))[1];
+function fingerprint(gpg: Gpg) {
+  const [, found] = /^fpr:+(\w+):/m.exec(gpg(["--with-colons", "--list-keys"])) ?? [];
+  if (found === undefined) throw new Error("GnuPG can't find the fingerprint of your signing key.");
+  return found;
+}
 
 /** Gives the private key to gpg. Throws if it is missing, or is not the one in SOURCES. */
-export function importKey(gpg) {
+export function importKey(gpg: Gpg): void {
   const key = privateKey();
   const remedy =
     `Restore your backup of the key to ${KEY_FILE}, or put it in the environment variable or ` +

@@ -3,8 +3,9 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import { filesWith, savedAddresses } from "./addresses.ts";
-import { importKey, KEY_FILE, privateKey, SOURCES, sourcesText, withGpg } from "./key.ts";
+import { type Addresses, filesWith, savedAddresses } from "./addresses.ts";
+import { describeFailure } from "./failure.ts";
+import { type Gpg, importKey, KEY_FILE, privateKey, SOURCES, sourcesText, withGpg } from "./key.ts";
 
 process.chdir(fileURLToPath(new URL("../..", import.meta.url)));
 
@@ -36,21 +37,23 @@ const OPTIONS = {
   repository: { type: "string" },
   "allow-http": { type: "boolean" },
   help: { type: "boolean", short: "h" },
-};
+} as const;
 
-const usageError = (message) =>
+type Options = ReturnType<typeof readArguments>["values"];
+
+const usageError = (message: string) =>
   new Error(`${message}\nFor help, run: npm run tool -- set-up-releases --help`);
 
 function readArguments() {
   try {
     return parseArgs({ options: OPTIONS, allowPositionals: true });
   } catch (error) {
-    throw usageError(`${error.message.split(/\.\s/)[0]}.`);
+    throw usageError(`${describeFailure(error).split(/\.\s/)[0]}.`);
   }
 }
 
 /** Checks an address from the command line, and returns it without a trailing slash. */
-function checkedUrl(given, options) {
+function checkedUrl(given: string | undefined, options: Options) {
   if (given === undefined) return undefined;
 
   // The address becomes part of a shell script, so only harmless characters are allowed.
@@ -68,13 +71,13 @@ function checkedUrl(given, options) {
 }
 
 /** Returns the repository that a GitHub Pages address belongs to, or undefined for other sites. */
-function repositoryOnGitHub(releases) {
+function repositoryOnGitHub(releases: string) {
   const [, account, name] = /^https:\/\/([\w-]+)\.github\.io(?:\/([\w.-]+))?/.exec(releases) ?? [];
   if (account === undefined) return undefined;
   return `https://github.com/${account}/${name ?? `${account}.github.io`}`;
 }
 
-function chooseRepository(releases, saved) {
+function chooseRepository(releases: string, saved: Addresses | undefined) {
   // A repository that was derived from the release address moves with that address.
   const wasDerived = saved === undefined || saved.repository === repositoryOnGitHub(saved.releases);
   if (!wasDerived) return saved.repository;
@@ -82,7 +85,7 @@ function chooseRepository(releases, saved) {
 }
 
 /** Combines the command line with the addresses from the last run. */
-function chooseAddresses(options, [url, ...extra]) {
+function chooseAddresses(options: Options, [url, ...extra]: readonly string[]): Addresses {
   if (extra.length > 0) {
     throw usageError(`"${extra[0]}" was unexpected. Put the maintainer in quotation marks.`);
   }
@@ -109,7 +112,7 @@ function chooseAddresses(options, [url, ...extra]) {
 }
 
 /** The key never expires, because the Pis would refuse all updates from that day on. */
-function createKey(gpg) {
+function createKey(gpg: Gpg) {
   const kind = ["ed25519", "sign", "never"];
   gpg(["--passphrase", "", "--quick-generate-key", "Watercooler packages", ...kind]);
   mkdirSync(dirname(KEY_FILE), { recursive: true, mode: 0o700 });
@@ -120,7 +123,7 @@ function createKey(gpg) {
   );
 }
 
-function setUp(addresses) {
+function setUp(addresses: Addresses) {
   // Everything that can fail happens before the first file of the repository is written.
   const files = filesWith(addresses);
   const sources = withGpg((gpg) => {
@@ -130,7 +133,7 @@ function setUp(addresses) {
   });
 
   const previous = savedAddresses();
-  const changed = [...files, [SOURCES, sources]].filter(
+  const changed = [...files, [SOURCES, sources] as const].filter(
     ([path, text]) => !existsSync(path) || readFileSync(path, "utf8") !== text,
   );
   for (const [path, text] of changed) writeFileSync(path, text);
@@ -161,6 +164,6 @@ try {
   if (values.help) console.log(HELP);
   else setUp(chooseAddresses(values, positionals));
 } catch (error) {
-  console.error(`Releases could not be set up. ${error.stderr?.trim() || error.message}`);
+  console.error(`Releases could not be set up. ${describeFailure(error)}`);
   process.exit(1);
 }

@@ -17,6 +17,7 @@ import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
 import { gzipSync } from "node:zlib";
+import { describeFailure, stderrOf } from "./failure.ts";
 import { COMPONENT, importKey, SOURCES, withGpg } from "./key.ts";
 
 process.chdir(fileURLToPath(new URL("../..", import.meta.url)));
@@ -38,10 +39,19 @@ const ARCHITECTURES = ["amd64", "arm64"];
 /** A version has about 60 MB, and GitHub Pages serves up to 1 GB. */
 const OLDER_MAX = 5;
 
-const sha256 = (content) => createHash("sha256").update(content).digest("hex");
+interface Options {
+  readonly out?: string;
+  readonly packages?: string;
+  readonly "keep-published"?: boolean;
+}
+
+/** Calls a program of apt, and returns its output. */
+type Apt = (program: string, ...args: string[]) => string;
+
+const sha256 = (content: Buffer) => createHash("sha256").update(content).digest("hex");
 
 /** The lines of CHANGELOG.md about a version, or about what is not released yet. */
-function changesOf(version) {
+function changesOf(version: string) {
   const sections = readFileSync("CHANGELOG.md", "utf8").split(/^## /m).slice(1);
   const section =
     sections.find((text) => text.split(/\s/, 1)[0] === version) ??
@@ -53,7 +63,7 @@ function changesOf(version) {
 }
 
 /** Writes the lists of packages, by architecture. Returns their sums, as the Release file has them. */
-function writeLists(out) {
+function writeLists(out: string) {
   return ARCHITECTURES.flatMap((arch) => {
     const args = ["--multiversion", "--arch", arch, "pool"];
     const list = execFileSync("dpkg-scanpackages", args, {
@@ -79,7 +89,7 @@ function writeLists(out) {
  * time without a release, "apt update" would fail on every Pi. apt still ignores a description that
  * is older than the one it has, and HTTPS keeps others from holding back a new one.
  */
-function releaseFile(sums) {
+function releaseFile(sums: readonly string[]) {
   return [
     "Origin: Watercooler",
     "Label: Watercooler",
@@ -99,14 +109,14 @@ function releaseFile(sums) {
  * Runs `use` with a function that calls a program of apt, and the folder that apt downloads to. That
  * apt knows only this source and architecture. Throws if it does not accept the source.
  */
-function withApt(source, arch, use) {
+function withApt(source: string, arch: string, use: (apt: Apt, downloads: string) => void) {
   const dir = mkdtempSync(join(tmpdir(), "wc-apt-"));
   const options = [
     ...[`Dir::State=${dir}/state`, `Dir::State::status=${dir}/status`, `Dir::Cache=${dir}/cache`],
     ...[`Dir::Etc=${dir}/etc`, `Dir::Etc::sourcelist=${dir}/local.sources`],
     ...[`APT::Architecture=${arch}`, `APT::Architectures=${arch}`, "APT::Sandbox::User=root"],
   ].flatMap((option) => ["-o", option]);
-  const apt = (program, ...args) =>
+  const apt: Apt = (program, ...args) =>
     execFileSync(program, [...options, ...args], { cwd: dir, encoding: "utf8", stdio: "pipe" });
 
   try {
@@ -122,7 +132,7 @@ function withApt(source, arch, use) {
 }
 
 /** Lets apt check the signature and the lists, and fetch the newest package of each architecture. */
-function checkWithApt(out, sources) {
+function checkWithApt(out: string, sources: string) {
   const source = sources.replace(/^URIs: .*/m, `URIs: ${pathToFileURL(out)}`);
   const debs = readdirSync(join(out, "pool")).join();
   for (const arch of ARCHITECTURES.filter((name) => debs.includes(`_${name}.deb`))) {
@@ -135,7 +145,7 @@ function checkWithApt(out, sources) {
  * Fetches the last published versions into the pool. apt checks them against our signature, so the
  * web server can't get a package of its own signed. The first release finds nothing.
  */
-function fetchPublished(pool, sources) {
+function fetchPublished(pool: string, sources: string) {
   for (const arch of ARCHITECTURES) {
     try {
       withApt(sources, arch, (apt, downloads) => {
@@ -146,13 +156,13 @@ function fetchPublished(pool, sources) {
         copyPackages(downloads, pool);
       });
     } catch (error) {
-      const reason = error.stderr?.trim() || "None have been published yet.";
+      const reason = stderrOf(error) || "None have been published yet.";
       console.log(`No earlier ${arch} packages were downloaded. ${reason}`);
     }
   }
 }
 
-function copyPackages(from, pool) {
+function copyPackages(from: string, pool: string) {
   const names = existsSync(from) ? readdirSync(from) : [];
   const debs = names.filter((name) => /^watercooler_.*\.deb$/.test(name));
   if (debs.length === 0) {
@@ -162,7 +172,7 @@ function copyPackages(from, pool) {
   for (const name of debs) copyFileSync(join(from, name), join(pool, name));
 }
 
-function publish({ out = "dist/release", packages = "dist/packages", ...options }) {
+function publish({ out = "dist/release", packages = "dist/packages", ...options }: Options) {
   if (!existsSync(SOURCES)) {
     throw new Error(
       "Releases have not been set up yet. To learn how, run: npm run tool -- set-up-releases --help",
@@ -190,7 +200,7 @@ function publish({ out = "dist/release", packages = "dist/packages", ...options 
   const debs = readdirSync(pool).sort();
   const sums = debs.map((name) => `${sha256(readFileSync(join(pool, name)))}  ${name}\n`);
   writeFileSync(join(out, "SHA256SUMS"), sums.join(""));
-  const [, url] = /^URIs: (.*)/m.exec(sources);
+  const [, url] = /^URIs: (.*)/m.exec(sources) ?? [];
   console.log(
     `\nThe release is ready. Publish the contents of ${out} at ${url}.\n` +
       "You can then install Watercooler on a Pi with this command:\n\n" +
@@ -199,13 +209,12 @@ function publish({ out = "dist/release", packages = "dist/packages", ...options 
 }
 
 try {
-  const text = { type: "string" };
-  const options = { out: text, packages: text, "keep-published": { type: "boolean" } };
+  const text = { type: "string" } as const;
+  const options = { out: text, packages: text, "keep-published": { type: "boolean" } } as const;
   const { values } = parseArgs({ options: { ...options, help: { type: "boolean", short: "h" } } });
   if (values.help) console.log(HELP);
   else publish(values);
 } catch (error) {
-  const reason = error.stderr?.toString().trim() || error.message;
-  console.error(`The release could not be created. ${reason}`);
+  console.error(`The release could not be created. ${describeFailure(error)}`);
   process.exit(1);
 }

@@ -3,11 +3,12 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { build } from "esbuild";
+import type { Program, TypeFormatFlags } from "typescript/async";
 import { bundleOptions } from "./options.ts";
 
 export const CLIENT_FOLDER = "dist/client";
 
-const sourceOf = (name) => resolve("src/client/library", name);
+const sourceOf = (name: string) => resolve("src/client/library", name);
 const ENTRY = sourceOf("connect.ts");
 /** The declarations of these files only import each other and `DOCUMENTS`. */
 const DECLARED = [ENTRY, sourceOf("office.ts"), sourceOf("office-error.ts")];
@@ -65,10 +66,13 @@ async function writeDeclarations() {
 }
 
 /** Returns a declaration for each type that `DOCUMENTS` exports. */
-async function spellOut(program, format) {
+async function spellOut(program: Program, format: TypeFormatFlags) {
   const { checker } = program.getProject();
   const file = await program.getSourceFile(DOCUMENTS);
-  const exported = await checker.getExportsOfModule(await checker.getSymbolAtLocation(file));
+  const module = file && (await checker.getSymbolAtLocation(file));
+  if (module === undefined) throw new Error(`the compiler can't read ${DOCUMENTS}`);
+
+  const exported = await checker.getExportsOfModule(module);
   const declarations = [];
   for (const symbol of exported) {
     const type = await checker.getDeclaredTypeOfSymbol(symbol);

@@ -1,10 +1,24 @@
 // Reads the licences of the packages that we ship, for the tarball and the Debian package.
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { type Manifest, manifestOf } from "./manifest.ts";
+
+export interface LicensedPackage {
+  readonly name: string;
+  readonly holders: readonly string[];
+  /** The licence under which we use the package. */
+  readonly licence: string;
+  /** The licence as the package states it, which can be a choice. */
+  readonly offered: string;
+  readonly text: string;
+  readonly notice?: string;
+}
+
+type InlinedPackage = readonly [name: string, licence: string, ...holders: string[]];
 
 const AJV = "Evgeny Poberezkin";
 /** Packages that were copied into another one, without their licence files. */
-const INLINED = {
+const INLINED: Record<string, readonly InlinedPackage[]> = {
   "@modelcontextprotocol/server": [
     ["@cfworker/json-schema", "MIT", "the authors of @cfworker/json-schema"],
     ["ajv", "MIT", `2015-2021 ${AJV}`],
@@ -22,23 +36,23 @@ const BSD_2_CLAUSE = readFileSync(new URL("bsd-2-clause", import.meta.url), "utf
 export const HOLDER = /^[\s*#>-]*((?:copyright\b|\(c\)|©).*\d{4}.*)$/gim;
 
 /** A package's files with such names, as one text. */
-function textOfFiles(folder, names) {
+function textOfFiles(folder: string, names: RegExp) {
   const files = readdirSync(folder)
     .filter((name) => names.test(name))
     .sort();
   return files.map((name) => readFileSync(join(folder, name), "utf8")).join("\n\n");
 }
 
-function authorOf({ author, name }) {
+function authorOf({ author, name }: Manifest) {
   const holder = typeof author === "string" ? author : author?.name;
   return holder ?? `the authors of ${name}`;
 }
 
 /** A package's copyright holders, licence and licence text. */
-function packageOf(folder) {
-  const manifest = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
+function packageOf(folder: string): LicensedPackage {
+  const manifest = manifestOf(folder);
   const text = textOfFiles(folder, /^(?:licen[cs]e|copying)/i);
-  const holders = [...text.matchAll(HOLDER)].map(([, line]) => line.trim().slice(0, 200));
+  const holders = [...text.matchAll(HOLDER)].map(([, line = ""]) => line.trim().slice(0, 200));
   // Old packages give their choice of licences as a list.
   const stated = [manifest.license ?? "unknown"].flat().join(" OR ");
   const licence = stated.replace(/^\((.*)\)$/, "$1");
@@ -55,7 +69,7 @@ function packageOf(folder) {
 }
 
 /** The packages inside a package. Their licences get the text that another package has for them. */
-const inlinedIn = ({ name: outer }) =>
+const inlinedIn = ({ name: outer }: LicensedPackage): LicensedPackage[] =>
   (INLINED[outer] ?? []).map(([name, licence, ...holders]) => ({
     name: `${outer}/node_modules/${name}`,
     holders,
@@ -65,7 +79,7 @@ const inlinedIn = ({ name: outer }) =>
   }));
 
 /** Returns the licence of the package in each folder, and of the packages that were copied into it. */
-export function readLicences(folders) {
+export function readLicences(folders: readonly string[]): LicensedPackage[] {
   const packages = folders.map(packageOf).sort((one, other) => (one.name < other.name ? -1 : 1));
   return [...packages, ...packages.flatMap(inlinedIn)];
 }

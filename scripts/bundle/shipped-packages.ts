@@ -1,7 +1,8 @@
 // Lists the npm packages that reach users, in the bundle or beside it.
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { EXTERNAL } from "./external-packages.ts";
+import { manifestOf } from "./manifest.ts";
 
 /** Packages that are needed for compiling only. */
 const NOT_LOADED = /^(?:nan|node-addon-api|typescript|@types\/.*)$/;
@@ -18,10 +19,8 @@ const NOT_SHIPPED = [
   "vite",
 ];
 
-const manifestOf = (folder) => JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
-
 /** The folder of the package `name`, as Node.js finds it from `from`, or undefined. */
-function resolve(name, from) {
+function resolve(name: string, from: string) {
   for (let at = from; ; at = dirname(at)) {
     const folder = join(at, "node_modules", name);
     if (existsSync(join(folder, "package.json"))) return folder;
@@ -30,9 +29,9 @@ function resolve(name, from) {
 }
 
 /** The folders of these packages and of all their dependencies, sorted. */
-function closure(names) {
-  const found = new Set();
-  const visit = (name, from, need) => {
+function closure(names: readonly string[]) {
+  const found = new Set<string>();
+  const visit = (name: string, from: string, need: "needed" | "optional") => {
     if (NOT_LOADED.test(name)) return;
     const folder = resolve(name, from);
     if (folder === undefined && need === "optional") return;

@@ -3,13 +3,17 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { gzipSync } from "node:zlib";
 import { build } from "esbuild";
-import { pageDocument } from "./layout.ts";
-import { addressOf, renderPage } from "./markdown.ts";
+import { manifestOf } from "../bundle/manifest.ts";
+import { type PageGroup, pageDocument } from "./layout.ts";
+import { addressOf, type Page, renderPage } from "./markdown.ts";
 
 const DASHBOARD = "dist/dashboard";
 
+/** The content of each file of the manual, by its address on a Pi. */
+export type ManualFiles = Map<string, string | Uint8Array>;
+
 /** Bundles the styles and scripts. They join the dashboard's assets, which browsers cache. */
-async function bundleAssets() {
+async function bundleAssets(): Promise<ManualFiles> {
   const { outputFiles } = await build({
     entryPoints: ["manual/main.ts", "manual/manual.css", "icon.svg"].map(
       (path) => `src/dashboard/${path}`,
@@ -28,10 +32,12 @@ async function bundleAssets() {
 }
 
 /** The groups of the sidebar: each section of docs/README.md, with the whole pages it links to. */
-function groupsOf(pages) {
+function groupsOf(pages: readonly Page[]): PageGroup[] {
   const byAddress = new Map(pages.map((page) => [page.address, page]));
-  const [, ...sections] = byAddress.get("/manual/").html.split(/(?=<h2 )/);
+  const contents = byAddress.get("/manual/");
+  if (contents === undefined) throw new Error("the manual needs docs/README.md");
 
+  const [, ...sections] = contents.html.split(/(?=<h2 )/);
   return sections.map((html) => {
     const title = html.slice(0, html.indexOf("</h2>")).replace(/<[^>]*>/g, "");
     const addresses = new Set(html.match(/(?<=href=")\/manual\/[^"#]+(?=")/g));
@@ -40,27 +46,32 @@ function groupsOf(pages) {
 }
 
 /** One entry for each section. src/dashboard/manual/search-index.ts reads them. */
-function searchEntries(pages) {
+function searchEntries(pages: readonly Page[]) {
   return pages.flatMap(({ address, title, sections }) =>
     sections.map(({ id, heading, text }) => ({ id: `${address}#${id}`, title, heading, text })),
   );
 }
 
-/** Returns the content of every file of the manual, by its address on a Pi. */
-export async function renderManual() {
+/** Finds the address of a bundled file, whose name ends with a hash. */
+function findAsset(files: ManualFiles, name: string) {
+  const found = files.keys().find((address) => address.includes(`/${name}-`));
+  if (found === undefined) throw new Error(`the manual's bundle has no file called "${name}"`);
+  return found;
+}
+
+export async function renderManual(): Promise<ManualFiles> {
   const files = await bundleAssets();
-  const asset = (name) => [...files.keys()].find((address) => address.includes(`/${name}-`));
-  const pages = readdirSync("docs", { recursive: true })
+  const pages = readdirSync("docs", { recursive: true, encoding: "utf8" })
     .filter((name) => name.endsWith(".md"))
     .sort()
     .map((name) => renderPage(`docs/${name}`));
   const frame = {
     groups: groupsOf(pages).filter((group) => group.pages.length > 0),
-    version: JSON.parse(readFileSync("package.json", "utf8")).version,
-    script: asset("main"),
-    styles: asset("manual"),
-    font: asset("inter-latin-wght"),
-    logo: asset("icon"),
+    version: manifestOf(".").version,
+    script: findAsset(files, "main"),
+    styles: findAsset(files, "manual"),
+    font: findAsset(files, "inter-latin-wght"),
+    logo: findAsset(files, "icon"),
   };
 
   for (const page of pages) {
@@ -72,7 +83,7 @@ export async function renderManual() {
 }
 
 /** Adds the files to the built dashboard, with a compressed copy of each text file. */
-export function writeManual(files) {
+export function writeManual(files: ManualFiles): void {
   for (const [address, content] of files) {
     const path = join(DASHBOARD, address);
     mkdirSync(dirname(path), { recursive: true });

@@ -1,9 +1,10 @@
 // Serves the manual in "npm run dev". Reload a page to see changes to docs/ or to its styles.
 import { extname } from "node:path";
-import { renderManual } from "./build.ts";
+import type { Plugin } from "vite";
+import { type ManualFiles, renderManual } from "./build.ts";
 
 /** Browsers need these types, and recognise other images by their content. */
-const TYPES = {
+const TYPES: Record<string, string> = {
   ".html": "text/html",
   ".css": "text/css",
   ".js": "text/javascript",
@@ -11,12 +12,13 @@ const TYPES = {
 };
 
 /** A plugin for Vite's development server. */
-export const liveManual = {
+export const liveManual: Plugin = {
   name: "live-manual",
   configureServer({ middlewares }) {
-    let files;
+    let files: Promise<ManualFiles> | undefined;
     middlewares.use((request, response, next) => {
-      const address = request.url.split("?")[0].replace(/^\/manual\/?$/, "/manual/index.html");
+      const [path = ""] = (request.url ?? "").split("?");
+      const address = path.replace(/^\/manual\/?$/, "/manual/index.html");
       if (!/^(\/assets)?\/manual\//.test(address)) return next();
 
       if (files === undefined || address.endsWith(".html")) files = renderManual();

@@ -1,28 +1,46 @@
 // The frame around each page of the manual. Its styles and scripts are in src/dashboard/manual.
+import type { Page, Section } from "./markdown.ts";
 
-const escaped = (text) => text.replaceAll("&", "&amp;").replaceAll("<", "&lt;");
+/** One heading of the sidebar, with the pages below it. */
+export interface PageGroup {
+  readonly title: string;
+  readonly pages: readonly Page[];
+}
 
-function sidebar(groups, current) {
-  const item = (page) => {
+/** What all pages have in common. `script`, `styles`, `font` and `logo` are addresses. */
+interface Frame {
+  readonly groups: readonly PageGroup[];
+  readonly version: string;
+  readonly script: string;
+  readonly styles: string;
+  readonly font: string;
+  readonly logo: string;
+}
+
+const escaped = (text: string) => text.replaceAll("&", "&amp;").replaceAll("<", "&lt;");
+
+function sidebar(groups: readonly PageGroup[], current: Page) {
+  const item = (page: Page) => {
     const mark = page === current ? ' aria-current="page"' : "";
     return `<li><a href="${page.address}"${mark}>${escaped(page.title)}</a></li>`;
   };
-  const group = ({ title, pages }) => `<p>${title}</p><ul>${pages.map(item).join("")}</ul>`;
+  const group = ({ title, pages }: PageGroup) =>
+    `<p>${title}</p><ul>${pages.map(item).join("")}</ul>`;
   return groups.map(group).join("\n");
 }
 
-function outline({ sections }) {
+function outline({ sections }: Page) {
   const headings = sections.slice(1).filter(({ depth }) => depth <= 2);
   if (headings.length < 2) return "";
 
-  const item = ({ id, heading }) => `<li><a href="#${id}">${escaped(heading)}</a></li>`;
+  const item = ({ id, heading }: Section) => `<li><a href="#${id}">${escaped(heading)}</a></li>`;
   return `<nav class="outline" aria-label="On this page">
 <details><summary>On this page</summary><ul>${headings.map(item).join("")}</ul></details>
 </nav>`;
 }
 
-/** The whole HTML document of a page. `script`, `styles`, `font` and `logo` are addresses. */
-export function pageDocument(page, { groups, version, script, styles, font, logo }) {
+/** The whole HTML document of a page. */
+export function pageDocument(page: Page, { groups, version, script, styles, font, logo }: Frame) {
   const title = page.address === "/manual/" ? page.title : `${page.title} · Watercooler manual`;
 
   return `<!doctype html>

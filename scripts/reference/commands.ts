@@ -1,46 +1,58 @@
 // Writes docs/commands.md from the commands and options of the program.
 
+import type { Argument, Command, Option } from "commander";
 import { cell, code, table } from "./markdown.ts";
 import { argumentsOf, EXIT_CODES, exampleOf } from "./parts.ts";
+
+/** A command with its full name, such as `["pis", "add"]`. */
+interface NamedCommand {
+  readonly command: Command;
+  readonly path: readonly string[];
+}
+
+/** The description of each common option, by its flags. */
+type CommonOptions = ReadonlyMap<string, string>;
 
 /** An option that this many commands share is described once, at the top. */
 const COMMON_MIN = 5;
 
-const link = (path) => `[${path.join(" ")}](#watercooler-${path.join("-")})`;
+const link = (path: readonly string[]) => `[${path.join(" ")}](#watercooler-${path.join("-")})`;
 
 /** All commands that do more than group others, each with its full name. */
-function leaves(command, path) {
+function leaves(command: Command, path: readonly string[]): NamedCommand[] {
   const subs = command.commands.flatMap((sub) => leaves(sub, [...path, sub.name()]));
   return subs.length > 0 && command.options.length === 0 ? subs : [{ command, path }, ...subs];
 }
 
 /** The options that many commands share, by their flags. */
-function commonOptions(all) {
+function commonOptions(all: readonly NamedCommand[]): CommonOptions {
   const options = all.flatMap(({ command }) => command.options);
-  const uses = ({ flags, description }) =>
+  const uses = ({ flags, description }: Option) =>
     options.filter((one) => one.flags === flags && one.description === description).length;
   const common = options.filter((option) => uses(option) >= COMMON_MIN);
   return new Map(common.map(({ flags, description }) => [flags, description]));
 }
 
 /** The common options of a command, as text. */
-const sharedText = ({ command }, common) =>
+const sharedText = (command: Command, common: CommonOptions) =>
   command.options
     .filter(({ flags, description }) => common.get(flags) === description)
-    .map(({ long }) => code(long))
+    .map(({ long, flags }) => code(long ?? flags))
     .join(", ");
 
 /** The common options that most commands have. */
-function usualText(all, common) {
-  const texts = all.map((one) => sharedText(one, common));
-  const uses = (text) => texts.filter((one) => one === text).length;
+function usualText(all: readonly NamedCommand[], common: CommonOptions) {
+  const texts = all.map(({ command }) => sharedText(command, common));
+  const uses = (text: string) => texts.filter((one) => one === text).length;
   return texts.reduce((best, text) => (uses(text) > uses(best) ? text : best));
 }
 
-const nameOf = (argument) => argument.argChoices?.join("|") ?? argument.name().toUpperCase();
+const nameOf = (argument: Argument) =>
+  argument.argChoices?.join("|") ?? argument.name().toUpperCase();
 
 /** An option's description, with the choices and the default that `--help` also shows. */
-function optionText({ description, required, argChoices, defaultValue, defaultValueDescription }) {
+function optionText(option: Option) {
+  const { description, required, argChoices, defaultValue, defaultValueDescription } = option;
   const preset = required ? String(defaultValueDescription ?? defaultValue ?? "") : "";
   const notes = [
     ...(argChoices === undefined ? [] : [`choices: ${argChoices.join(", ")}`]),
@@ -50,10 +62,10 @@ function optionText({ description, required, argChoices, defaultValue, defaultVa
 }
 
 /** Outside a table, a pipe must not be escaped. */
-const examplesText = (text) => `\`${text.replaceAll("\n", "`, `")}\``;
+const examplesText = (text: string) => `\`${text.replaceAll("\n", "`, `")}\``;
 
-function section({ command, path }, common, usual) {
-  const isCommon = ({ flags, description }) => common.get(flags) === description;
+function section({ command, path }: NamedCommand, common: CommonOptions, usual: string) {
+  const isCommon = ({ flags, description }: Option) => common.get(flags) === description;
   const own = command.options.filter((option) => !isCommon(option));
   const lines = [
     ...command.registeredArguments
@@ -61,7 +73,7 @@ function section({ command, path }, common, usual) {
       .map((one) => `- \`${nameOf(one)}\`: ${cell(one.description)}`),
     ...own.map((option) => `- ${code(option.flags)}: ${cell(optionText(option))}`),
   ];
-  const shared = sharedText({ command }, common);
+  const shared = sharedText(command, common);
   const typed = ["watercooler", ...path, ...argumentsOf(command)].join(" ");
   const example = exampleOf(command);
   return [
@@ -74,10 +86,10 @@ function section({ command, path }, common, usual) {
   ].join("\n\n");
 }
 
-const sentence = (text) => `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
+const sentence = (text: string) => `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
 
-/** The whole page. `program` is the program's commander object. */
-export function commandsReference(program) {
+/** The whole page. */
+export function commandsReference(program: Command): string {
   const all = program.commands.flatMap((command) => leaves(command, [command.name()]));
   const common = commonOptions(all);
   const usual = usualText(all, common);

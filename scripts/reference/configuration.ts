@@ -3,12 +3,22 @@
 import { PLATFORMS, roleOf } from "#firmware-bridge/catalogue";
 import { cell, code, table } from "./markdown.ts";
 import { kindOf, ownKeys } from "./parts.ts";
+import type { NamedSchema, Schema } from "./schema.ts";
 
-const listed = (values) => values.map((value) => code(JSON.stringify(value))).join(", ");
-const words = (values) => values.map((value) => code(String(value))).join(", ");
+interface RowOptions {
+  readonly must?: boolean;
+  /** The `$ref` of a filter, on the page that has a section about filters. */
+  readonly filters?: string | undefined;
+}
+
+const PLATFORM_TEXTS: Record<string, { readonly description: string }> = PLATFORMS;
+
+const listed = (values: readonly unknown[]) =>
+  values.map((value) => code(JSON.stringify(value))).join(", ");
+const words = (values: readonly unknown[]) => values.map((value) => code(String(value))).join(", ");
 
 /** Links from a section to the page that explains it. */
-const MORE_IN = {
+const MORE_IN: Record<string, string> = {
   mesh: "[Troubleshooting](troubleshooting.md#the-pis-cant-find-each-other)",
   api: "[Privacy and security](security.md)",
   neighbours: "[Privacy and security](security.md#what-is-stored-about-people)",
@@ -23,12 +33,12 @@ const MORE_IN = {
   influx: "[Integrations](integrations.md#influxdb-and-victoriametrics)",
 };
 
-const isFlag = ({ anyOf = [] }) => anyOf.some(({ type }) => type === "boolean");
+const isFlag = ({ anyOf = [] }: Schema) => anyOf.some(({ type }) => type === "boolean");
 /** The pattern of a span ends with its units. */
-const isSpan = ({ pattern = "" }) => pattern.endsWith("(ms|s|sec|m|min|h|d|y)$");
+const isSpan = ({ pattern = "" }: Schema) => pattern.endsWith("(ms|s|sec|m|min|h|d|y)$");
 
 /** Describes the allowed values in a few words. */
-function valueText(schema, filters) {
+function valueText(schema: Schema, filters?: string): string {
   if (filters !== undefined && schema.$ref === filters) return "[filter](#filters)";
   if ("const" in schema) return code(JSON.stringify(schema.const));
   if (schema.enum !== undefined) return words(schema.enum);
@@ -42,13 +52,13 @@ function valueText(schema, filters) {
       .map((one) => valueText(one, filters));
     return [...new Set(texts)].join(" or ");
   }
-  if (schema.type === "array") return `list of ${valueText(schema.items, filters)}`;
+  if (schema.type === "array") return `list of ${valueText(schema.items ?? {}, filters)}`;
   if (schema.type === "object") return "mapping";
   if (schema.type === "string") return "text";
   return `${schema.type === "integer" ? "whole number" : "number"}${rangeText(schema)}`;
 }
 
-function rangeText({ minimum, maximum, exclusiveMinimum }) {
+function rangeText({ minimum, maximum, exclusiveMinimum }: Schema) {
   if (minimum !== undefined && maximum !== undefined) return ` from ${minimum} to ${maximum}`;
   if (exclusiveMinimum !== undefined && maximum !== undefined) {
     return ` above ${exclusiveMinimum}, up to ${maximum}`;
@@ -57,16 +67,17 @@ function rangeText({ minimum, maximum, exclusiveMinimum }) {
 }
 
 /** The default value, as a user would write it. */
-function presetText({ default: preset, ...schema }, name) {
+function presetText({ default: preset, ...schema }: Schema, name: string) {
   if (preset === undefined) return "";
   if (typeof preset === "boolean") return preset ? "yes" : "no";
-  if (name === "address" && isAddress(schema)) return code(`0x${preset.toString(16)}`);
+  if (name === "address" && isAddress(schema)) return code(`0x${Number(preset).toString(16)}`);
   return Array.isArray(preset) && preset.length === 0 ? "" : code(JSON.stringify(preset));
 }
 
-const isAddress = ({ anyOf = [] }) => anyOf.some(({ pattern = "" }) => pattern.startsWith("^0x"));
+const isAddress = ({ anyOf = [] }: Schema) =>
+  anyOf.some(({ pattern = "" }) => pattern.startsWith("^0x"));
 
-function row(path, name, schema, { must, filters }) {
+function row(path: string, name: string, schema: Schema, { must, filters }: RowOptions) {
   const { description = "", examples = [] } = schema;
   const shown = examples.filter((one) => one !== schema.default || examples.length > 1);
   const example = shown.length === 0 ? "" : ` Example: ${listed(shown)}.`;
@@ -79,7 +90,11 @@ function row(path, name, schema, { must, filters }) {
 }
 
 /** A row for each key of an object, followed by the keys inside it. */
-function rows({ properties = {}, required = [] }, prefix, filters) {
+function rows(
+  { properties = {}, required = [] }: Schema,
+  prefix: string,
+  filters?: string,
+): string[][] {
   return Object.entries(properties).flatMap(([name, value]) => {
     const path = `${prefix}${name}`;
     const must = required.includes(name);
@@ -96,22 +111,24 @@ function rows({ properties = {}, required = [] }, prefix, filters) {
   });
 }
 
-const keysTable = (found) => table(["Key", "Value", "Default", "Description"], found);
+const keysTable = (found: readonly string[][]) =>
+  table(["Key", "Value", "Default", "Description"], found);
+
+const isSame = (left: unknown, right: unknown) => JSON.stringify(left) === JSON.stringify(right);
 
 /** Describes a list with several kinds of items: the common keys, then the keys of each kind. */
-const isSame = (left, right) => JSON.stringify(left) === JSON.stringify(right);
-
-function kindsText({ oneOf: kinds }, filters) {
-  const [first, ...rest] = kinds.map(ownKeys);
+function kindsText(kinds: readonly Schema[], filters?: string) {
+  const [first = {}, ...others] = kinds;
+  const rest = others.map(ownKeys);
   // A common key may differ in a few kinds, which then list their own version of it.
-  const isCommon = ([name, schema]) =>
+  const isCommon = ([name, schema]: NamedSchema) =>
     rest.every((one) => name in one) &&
     rest.filter((one) => isSame(one[name], schema)).length > 0.85 * rest.length;
-  const shared = Object.fromEntries(Object.entries(first).filter(isCommon));
-  const isOwn = ([name, schema]) => !isSame(shared[name], schema);
-  const required = kinds[0].required.filter((name) => name in shared);
+  const shared = Object.fromEntries(Object.entries(ownKeys(first)).filter(isCommon));
+  const isOwn = ([name, schema]: NamedSchema) => !isSame(shared[name], schema);
+  const required = (first.required ?? []).filter((name) => name in shared);
   return [
-    `Set ${code(kindOf(kinds[0]).key)} to one of the values in the headings below. These keys ` +
+    `Set ${code(kindOf(first).key)} to one of the values in the headings below. These keys ` +
       "are available for all of them:",
     keysTable(rows({ properties: shared, required }, "", filters)),
     ...kinds.flatMap((kind) => {
@@ -119,14 +136,14 @@ function kindsText({ oneOf: kinds }, filters) {
       const own = Object.fromEntries(Object.entries(ownKeys(kind)).filter(isOwn));
       const found = rows({ properties: own, required: kind.required }, "", filters);
       const title = `### ${code(`${key}: ${value}`)}`;
-      const about = key === "platform" ? [PLATFORMS[value].description] : [];
+      const about = key === "platform" ? PLATFORM_TEXTS[value]?.description : undefined;
       const keys = found.length === 0 ? "There are no additional keys." : keysTable(found);
-      return [title, ...about, keys];
+      return [title, ...(about === undefined ? [] : [about]), keys];
     }),
   ];
 }
 
-function section(name, schema) {
+function section(name: string, schema: Schema) {
   // A single value has its description in its table.
   const isSingleValue = (schema.items ?? schema).type === "string";
   const parts = [
@@ -144,7 +161,7 @@ function section(name, schema) {
             "can have these keys:",
           keysTable(inList),
         ];
-  const kinds = schema.items?.oneOf === undefined ? [] : kindsText(schema.items);
+  const kinds = schema.items?.oneOf === undefined ? [] : kindsText(schema.items.oneOf);
   const plain = found.length + lists.length + kinds.length > 0;
   return [
     `## ${name}`,
@@ -156,9 +173,10 @@ function section(name, schema) {
   ];
 }
 
-function filtersText(schema, filters) {
-  const found = schema.anyOf.map(({ properties }) => {
-    const [[name, value]] = Object.entries(properties);
+function filtersText({ anyOf = [] }: Schema, filters: string) {
+  // Each filter is a mapping with a single key.
+  const named = anyOf.flatMap(({ properties = {} }) => Object.entries(properties).slice(0, 1));
+  const found = named.map(([name, value]) => {
     const types = (value.anyOf ?? [value]).map((one) =>
       one.properties === undefined
         ? valueText(one, filters)
@@ -179,11 +197,15 @@ function filtersText(schema, filters) {
 }
 
 /** The page of all platforms. */
-export function deviceReference(schema) {
-  const [[name, filter]] = Object.entries(schema.$defs ?? schema.definitions);
+export function deviceReference(schema: Schema): string {
+  const [definition] = Object.entries(schema.$defs ?? schema.definitions ?? {});
+  if (definition === undefined) throw new Error("The schema of the devices defines no filter.");
+
+  const [name, filter] = definition;
   const filters = `#/${schema.$defs === undefined ? "definitions" : "$defs"}/${name}`;
-  const platforms = (role) => schema.oneOf.filter((one) => roleOf(kindOf(one).value) === role);
-  const hasSafetyLimits = (platform) => "max_run_time" in platform.properties;
+  const platforms = (role: ReturnType<typeof roleOf>) =>
+    (schema.oneOf ?? []).filter((one) => roleOf(kindOf(one).value) === role);
+  const hasSafetyLimits = ({ properties = {} }: Schema) => "max_run_time" in properties;
   return [
     "# Device settings",
     "A device's _platform_ is the driver that it uses. This page lists the settings of each " +
@@ -191,9 +213,9 @@ export function deviceReference(schema) {
       "devices`, or [in a settings file](scripting.md). Write durations with a unit, such as " +
       "`10s`, `5min` or `48h`. To connect a device, see [Wiring](wiring.md).",
     "## Sensors",
-    ...kindsText({ oneOf: platforms("sensor") }, filters),
+    ...kindsText(platforms("sensor"), filters),
     "## Actuators",
-    ...kindsText({ oneOf: platforms("actuator").filter(hasSafetyLimits) }, filters),
+    ...kindsText(platforms("actuator").filter(hasSafetyLimits), filters),
     "### `platform: mqtt_valve`",
     PLATFORMS.mqtt_valve.description,
     "It has the same keys as `mqtt_switch`, except for `for_rooms`, `safe`, " +
@@ -210,7 +232,7 @@ export function deviceReference(schema) {
 }
 
 /** The page of a Pi's file and the office's settings, from the schemas that editors use too. */
-export function configurationReference(schema, office) {
+export function configurationReference(schema: Schema, office: Schema): string {
   return [
     "# Configuration",
     "This page lists the keys of a Pi's configuration file, followed by the [settings " +
@@ -227,11 +249,11 @@ export function configurationReference(schema, office) {
       "different file, pass `--config` or set `WATERCOOLER_CONFIG`. If there is no configuration " +
       "file, Watercooler names the Pi after the `--data` folder and turns `api.office_name` off. " +
       "If a default port is taken, it uses the next free port.",
-    ...Object.entries(schema.properties).flatMap(([key, value]) => section(key, value)),
+    ...Object.entries(schema.properties ?? {}).flatMap(([key, value]) => section(key, value)),
     "# Office settings",
     "The following settings apply to all Pis, so they don't belong in " +
       "`watercooler.yaml`. Change them on the dashboard under **Settings**, or with " +
       "[`watercooler settings`](commands.md#watercooler-settings).",
-    ...Object.entries(office.properties).flatMap(([key, value]) => section(key, value)),
+    ...Object.entries(office.properties ?? {}).flatMap(([key, value]) => section(key, value)),
   ].join("\n\n");
 }

@@ -1,26 +1,74 @@
 // Writes docs/http.md from the OpenAPI document that a node serves.
 import { HTTP_GUIDE } from "./http-guide.ts";
 import { cell, code, table } from "./markdown.ts";
+import type { NamedSchema, Schema, Schemas } from "./schema.ts";
 
-const nameOf = (ref) => ref.split("/").at(-1);
-const anchorOf = (heading) => heading.toLowerCase().replaceAll(" ", "-");
-const linkTo = (name) => `[${name}](#${name.toLowerCase()})`;
+interface Parameter {
+  readonly name: string;
+  readonly in: "path" | "query" | "header";
+  readonly required?: boolean;
+  readonly description?: string;
+  readonly schema: Schema;
+}
+
+interface Body {
+  /** The schema for each media type. */
+  readonly content?: Record<string, { readonly schema: Schema }>;
+}
+
+interface Answer extends Body {
+  readonly description: string;
+}
+
+interface Operation {
+  readonly summary: string;
+  readonly tags: readonly string[];
+  readonly parameters?: readonly Parameter[];
+  readonly security?: readonly { readonly token?: readonly string[] }[];
+  readonly requestBody?: Body;
+  readonly responses: Record<string, Answer>;
+}
+
+/** The parts of an OpenAPI document that the page shows. */
+interface OpenApi {
+  readonly info: { readonly description: string };
+  readonly paths: Record<string, Record<string, Operation>>;
+  readonly components: { readonly schemas: Schemas };
+}
+
+interface Route {
+  readonly method: string;
+  readonly path: string;
+  readonly operation: Operation;
+}
+
+/** The description of each status that many requests have in common. */
+type SharedAnswers = Record<string, string>;
+
+interface SharedList {
+  readonly name: string;
+  readonly heading: string;
+}
+
+const nameOf = (ref: string) => ref.slice(ref.lastIndexOf("/") + 1);
+const anchorOf = (heading: string) => heading.toLowerCase().replaceAll(" ", "-");
+const linkTo = (name: string) => `[${name}](#${name.toLowerCase()})`;
 
 /** Lists of allowed values that many fields share, by one of their values. They are shown once. */
-const SHARED_VALUES = {
+const SHARED_VALUES: Record<string, SharedList> = {
   temperature: { name: "kind", heading: "kinds of readings" },
   degC: { name: "unit", heading: "units" },
 };
-const sharedValues = new Map();
+const sharedValues = new Map<string, SharedList & { readonly values: readonly unknown[] }>();
 
 /** Finds the allowed values of the fields in SHARED_VALUES. */
-function findSharedValues(schema) {
+function findSharedValues(schema: Schema | null) {
   for (const [name, one] of Object.entries(schema?.properties ?? {})) {
     const shared = one.enum
-      ?.map((value) => SHARED_VALUES[value])
+      ?.map((value) => SHARED_VALUES[String(value)])
       .find((list) => list?.name === name);
     if (shared !== undefined) {
-      sharedValues.set(JSON.stringify(one.enum), { ...shared, values: one.enum });
+      sharedValues.set(JSON.stringify(one.enum), { ...shared, values: one.enum ?? [] });
     }
   }
   if (schema !== null && typeof schema === "object")
@@ -28,7 +76,7 @@ function findSharedValues(schema) {
 }
 
 /** Describes the type of a JSON value in a few words, with links to the documents. */
-function typeText(schema) {
+function typeText(schema: Schema): string {
   const shared = sharedValues.get(JSON.stringify(schema.enum));
   if (shared !== undefined) return `[${shared.name}](#${anchorOf(shared.heading)})`;
   if (schema.$ref !== undefined) return linkTo(nameOf(schema.$ref));
@@ -40,7 +88,7 @@ function typeText(schema) {
   if (choices !== undefined) return choices.map(typeText).join(" or ");
   if (schema.type === "array") return listText(schema);
   if (schema.properties !== undefined) return `{ ${fieldsText(schema)} }`;
-  if (schema.additionalProperties !== undefined && schema.additionalProperties !== false) {
+  if (typeof schema.additionalProperties === "object") {
     return `map of ${pluralText(schema.additionalProperties)}`;
   }
   const types = [schema.type ?? "any"].flat().map((one) => (one === "object" ? "any object" : one));
@@ -49,13 +97,13 @@ function typeText(schema) {
     : types.join(" or ");
 }
 
-function listText({ items, prefixItems }) {
+function listText({ items, prefixItems }: Schema) {
   if (prefixItems !== undefined) return `[${prefixItems.map(typeText).join(", ")}]`;
   return `list of ${pluralText(items ?? {})}`;
 }
 
 /** Describes the items of a list or map. Alternatives are put in brackets. */
-function pluralText(schema) {
+function pluralText(schema: Schema) {
   const text = typeText(schema);
   if (text === "any") return "values of any type";
   if (/^\w+$/.test(text)) return `${text}s`;
@@ -64,7 +112,7 @@ function pluralText(schema) {
   return schema.properties === undefined && text.includes(" or ") ? `(${text})` : text;
 }
 
-const fieldsText = ({ properties, required = [] }) =>
+const fieldsText = ({ properties = {}, required = [] }: Schema) =>
   Object.entries(properties)
     .map(([name, one]) => `${code(name)}${required.includes(name) ? "" : "?"}: ${typeText(one)}`)
     .join(", ");
@@ -73,7 +121,7 @@ const fieldsText = ({ properties, required = [] }) =>
 const INLINE_CHOICES_MAX = 3;
 
 /** The documents that merge patches change. A patch links there instead of repeating the fields. */
-const PATCHED_DOCUMENTS = {
+const PATCHED_DOCUMENTS: Record<string, string> = {
   SettingsBody: "OfficeSettings",
   RulePatchBody: "RuleSettings",
   DestinationPatch: "Destination",
@@ -87,15 +135,15 @@ const PATCHED_DOCUMENTS = {
 const LINKED_FIELDS_MIN = 6;
 
 /** The name and the fields of a document that this one repeats completely, if there is one. */
-function repeatedDocument(schema, schemas) {
-  const text = (name) => JSON.stringify(schema.properties?.[name]);
+function repeatedDocument(schema: Schema, schemas: Schemas) {
+  const text = (name: string) => JSON.stringify(schema.properties?.[name]);
   return Object.entries(schemas)
     .map(([name, { properties = {} }]) => ({ name, fields: Object.entries(properties) }))
     .filter(({ name, fields }) => schemas[name] !== schema && fields.length >= LINKED_FIELDS_MIN)
     .find(({ fields }) => fields.every(([name, field]) => text(name) === JSON.stringify(field)));
 }
 
-function fieldItems(schema, schemas) {
+function fieldItems(schema: Schema, schemas: Schemas): string[] {
   if (schema.$ref !== undefined) return [`- All fields of ${typeText(schema)}`];
   if (schema.allOf !== undefined) return schema.allOf.flatMap((part) => fieldItems(part, schemas));
 
@@ -113,14 +161,14 @@ function fieldItems(schema, schemas) {
 }
 
 /** Lists the fields of an object, or the alternatives of a long union. */
-function documentItems(schema, schemas) {
+function documentItems(schema: Schema, schemas: Schemas) {
   const choices = schema.oneOf ?? schema.anyOf ?? [];
   if (choices.length <= INLINE_CHOICES_MAX) return fieldItems(schema, schemas);
 
   return ["One of the following:\n", ...choices.map((choice) => `- ${typeText(choice)}`)];
 }
 
-function documentText([name, schema], schemas) {
+function documentText([name, schema]: NamedSchema, schemas: Schemas) {
   const patched = PATCHED_DOCUMENTS[name];
   const items =
     patched === undefined
@@ -136,17 +184,19 @@ function documentText([name, schema], schemas) {
   ];
 }
 
-const bodyOf = ({ content = {} }) => {
-  const [[type, { schema }] = ["", {}]] = Object.entries(content);
-  if (schema === undefined) return "";
+const bodyOf = ({ content = {} }: Body) => {
+  const [first] = Object.entries(content);
+  if (first === undefined) return "";
+
+  const [type, { schema }] = first;
   if ("text/csv" in content) return `${typeText(schema)} or ${code("text/csv")}`;
   return type.includes("json") ? typeText(schema) : code(type);
 };
 
-const isSuccess = ([status]) => status.startsWith("2");
+const isSuccess = ([status]: [string, Answer]) => status.startsWith("2");
 
 /** Describes a successful answer in one sentence. */
-function returnsText(responses) {
+function returnsText(responses: Operation["responses"]) {
   const types = Object.entries(responses)
     .filter(isSuccess)
     .map(([, response]) => bodyOf(response))
@@ -156,14 +206,14 @@ function returnsText(responses) {
 }
 
 /** The other answers of a request, without those that are the same for every request. */
-const otherAnswers = (responses, everywhere) =>
+const otherAnswers = (responses: Operation["responses"], everywhere: SharedAnswers) =>
   Object.entries(responses)
     .filter((answer) => !isSuccess(answer))
     .filter(([status, { description }]) => everywhere[status] !== description)
     .map(([status, { description }]) => `- ${status}: ${cell(description)}`);
 
 const SOCKET = "/var/lib/watercooler/api-8080.sock";
-const NEEDS = {
+const NEEDS: Record<string, string> = {
   view: "",
   use: "",
   push: " Requires an API token with the role `push`, or root access.",
@@ -171,15 +221,20 @@ const NEEDS = {
     " Requires an administrator's session, an API token with the role `admin`, or root access.",
   root: " Requires root access.",
 };
-const needsText = ({ security = [] }) => NEEDS[security.at(-1)?.token[0]] ?? "";
+const needsText = ({ security = [] }: Operation) => NEEDS[security.at(-1)?.token?.[0] ?? ""] ?? "";
+
+function exampleOf({ name, schema }: Parameter) {
+  const [example] = schema.examples ?? schema.enum ?? [];
+  if (example === undefined) throw new Error(`The parameter "${name}" needs an example.`);
+  return String(example);
+}
 
 /**
  * A curl command that works on a Pi. `test/api/http-examples.slow.test.ts` runs them all. Undefined
  * for a body without an example.
  */
-function exampleText(method, path, operation, schemas) {
+function exampleText(method: string, path: string, operation: Operation, schemas: Schemas) {
   const { parameters = [], requestBody } = operation;
-  const exampleOf = ({ schema }) => String((schema.examples ?? schema.enum)[0]);
   const filled = parameters
     .filter((one) => one.in === "path")
     .reduce(
@@ -192,7 +247,7 @@ function exampleText(method, path, operation, schemas) {
       .filter((one) => one.in === "query")
       // The history needs a room or a device, so neither is marked as required.
       .filter(({ name, required }) => required || (name === "room" && path === "/v1/history"))
-      .map((one) => [one.name, exampleOf(one)]),
+      .map((one): [string, string] => [one.name, exampleOf(one)]),
   );
   const url = `http://127.0.0.1:8080${filled}${query.size > 0 ? `?${query}` : ""}`;
   // With a body, curl sends POST by itself.
@@ -203,8 +258,10 @@ function exampleText(method, path, operation, schemas) {
     options.push("-H", '"Authorization: Bearer $TOKEN"');
   }
   if (requestBody !== undefined) {
-    const { $ref } = requestBody.content["application/json"].schema;
-    const [example] = schemas[nameOf($ref)].examples ?? [];
+    const ref = requestBody.content?.["application/json"]?.schema.$ref;
+    if (ref === undefined) throw new Error(`The body of ${path} needs a named schema.`);
+
+    const [example] = schemas[nameOf(ref)]?.examples ?? [];
     if (example === undefined) return undefined;
     options.push("--json", `'${JSON.stringify(example)}'`);
   }
@@ -212,7 +269,11 @@ function exampleText(method, path, operation, schemas) {
   return [curl, ...options, query.size > 0 ? `'${url}'` : url].join(" ");
 }
 
-function operationText({ method, path, operation }, everywhere, schemas) {
+function operationText(
+  { method, path, operation }: Route,
+  everywhere: SharedAnswers,
+  schemas: Schemas,
+) {
   const { summary, parameters = [], requestBody, responses } = operation;
   const query = parameters
     .filter((one) => one.in === "query")
@@ -231,21 +292,21 @@ function operationText({ method, path, operation }, everywhere, schemas) {
 }
 
 /** The answers that most of these requests have in common. */
-function sharedAnswers(operations) {
+function sharedAnswers(operations: readonly Route[]): SharedAnswers {
   const all = operations.map(({ operation }) => operation.responses);
-  const isShared = ([status, { description }]) =>
+  const isShared = ([status, { description }]: [string, Answer]) =>
     all.filter((one) => one[status]?.description === description).length > all.length / 2;
-  const errors = all.flatMap(Object.entries).filter((answer) => !isSuccess(answer));
+  const errors = all.flatMap((one) => Object.entries(one)).filter((answer) => !isSuccess(answer));
   const shared = errors.filter(isShared);
   return Object.fromEntries(shared.map(([status, { description }]) => [status, description]));
 }
 
 const isNotIn =
-  (others) =>
-  ([status]) =>
+  (others: SharedAnswers) =>
+  ([status]: [string, string]) =>
     !(status in others);
 
-const sharedTable = (shared) =>
+const sharedTable = (shared: SharedAnswers) =>
   table(
     ["Status", "Meaning"],
     Object.entries(shared).map(([status, says]) => [status, cell(says)]),
@@ -261,7 +322,7 @@ const sharedValuesText = () =>
   });
 
 /** A list of the tags, then the operations under their tags. */
-function groupsText(operations, textOf) {
+function groupsText(operations: readonly Route[], textOf: (route: Route) => string[]) {
   const tags = [...new Set(operations.flatMap(({ operation }) => operation.tags))];
   return [
     tags.map((tag) => `- [${tag}](#${anchorOf(tag)})`).join("\n"),
@@ -273,7 +334,7 @@ function groupsText(operations, textOf) {
 }
 
 /** The whole page. */
-export function httpReference({ info, paths, components }) {
+export function httpReference({ info, paths, components }: OpenApi): string {
   const operations = Object.entries(paths).flatMap(([path, methods]) =>
     Object.entries(methods).map(([method, operation]) => ({ method, path, operation })),
   );
