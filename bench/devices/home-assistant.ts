@@ -1,8 +1,6 @@
 // The office of 500 devices on one machine with Home Assistant, its recorder and mosquitto.
-import { join } from "node:path";
-import { pathToFileURL } from "node:url";
 import { type Entity, HomeAssistant } from "#test/system/home-assistant/home-assistant";
-import { ROOT } from "../../test/support/repository.ts";
+import { installHomeAssistant, VERSION } from "../../scripts/home-assistant/install.ts";
 import { until } from "../measuring.ts";
 import { Lamp, type Motion, serveLamp } from "../office/lamp.ts";
 import { progress } from "../report.ts";
@@ -24,7 +22,6 @@ import {
   TABLE,
 } from "./office.ts";
 
-const INSTALLER = pathToFileURL(join(ROOT, "scripts/home-assistant/install.ts")).href;
 /** No process is left that could take over, so trying for longer would change nothing. */
 const TRYING_S = 10;
 const SENSOR = "sensor.air_1_temperature";
@@ -32,12 +29,8 @@ const SENSOR = "sensor.air_1_temperature";
 /** Installs it unless it is in the cache. */
 export async function install(): Promise<{ python: string; version: string }> {
   requireMosquitto();
-  const installer = (await import(INSTALLER)) as {
-    installHomeAssistant(): string;
-    VERSION: string;
-  };
   try {
-    return { python: installer.installHomeAssistant(), version: installer.VERSION };
+    return { python: installHomeAssistant(), version: VERSION };
   } catch (error) {
     const [reason] = (error as Error).message.split("\n");
     throw new Error(

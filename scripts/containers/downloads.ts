@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { nodeVersion } from "../../deploy/deb/runtime.ts";
 import { once, tidy } from "../virtual-pi/kernel.ts";
 import { fakeNode } from "../virtual-pi/packages.ts";
+import type { Folders } from "../virtual-pi/tools.ts";
 
 const NODE_VERSION = nodeVersion("amd64");
 const NODE = `node-v${NODE_VERSION}-linux-x64`;
@@ -15,10 +16,11 @@ const NPM = "npm@11.19.1";
 /** With this file, the installer would take a published package. */
 const PUBLISHED = "deploy/watercooler.sources";
 
-const run = (file, args, cwd) => execFileSync(file, args, { cwd, encoding: "utf8", stdio: "pipe" });
+const run = (file: string, args: readonly string[], cwd?: string) =>
+  execFileSync(file, args, { cwd, encoding: "utf8", stdio: "pipe" });
 
 /** Creates an archive with the layout of the official one, from the fake Node.js and npm. */
-function nodeArchive(cache) {
+function nodeArchive(cache: string) {
   const made = once(join(cache, `archive-${NODE}-${NPM}`), (folder) => {
     const root = join(folder, NODE);
     cpSync(fakeNode(cache, "amd64"), root, { recursive: true });
@@ -40,7 +42,7 @@ function nodeArchive(cache) {
  * Creates a folder for each web server. The repository has a single commit with the files of this
  * working tree, including uncommitted changes. Only the checksum of Node.js is different.
  */
-export function downloads({ cache, work }) {
+export function downloads({ cache, work }: Folders): string {
   const folder = join(work, "downloads");
   const archive = nodeArchive(cache);
   cpSync(archive, join(folder, `nodejs.org/dist/v${NODE_VERSION}/${NODE}.tar.xz`));
@@ -56,7 +58,8 @@ export function downloads({ cache, work }) {
   mkdirSync(repository, { recursive: true });
   run("git", ["init", "--bare"], repository);
   const author = ["-c", "user.name=Test", "-c", "user.email=test@example.com"];
-  const git = (...args) => run("git", [...author, `--git-dir=${repository}`, ...args], tree);
+  const git = (...args: string[]) =>
+    run("git", [...author, `--git-dir=${repository}`, ...args], tree);
   git("--work-tree=.", "add", "--all");
   git("--work-tree=.", "commit", "--message=Watercooler");
   // This also writes the lists with which a plain web server is enough.

@@ -14,7 +14,7 @@ const PACKAGES = [
 ].join();
 
 /** A folder with Debian. Containers only read it. */
-export function containerRoot(cache, suite) {
+export function containerRoot(cache: string, suite: string): string {
   const key = createHash("sha256").update(PACKAGES).digest("hex").slice(0, 12);
   const prefix = `debian-${suite}-`;
   const root = once(join(cache, prefix + key), (folder) => {

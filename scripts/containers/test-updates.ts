@@ -2,6 +2,7 @@
 // test/system/updates, which install it in containers with real apt and systemd. It needs root.
 // PACKAGE=FILE takes a package that is already built.
 import { resolve } from "node:path";
+import type { ContainerFiles } from "#test/system/updates/container";
 import { testPackage } from "../virtual-pi/packages.ts";
 import { orExit, prepareWith, runTests } from "../virtual-pi/tools.ts";
 import { downloads } from "./downloads.ts";
@@ -41,7 +42,8 @@ function make() {
   const root = containerRoot(cache, debian);
   const built = process.env.PACKAGE ?? testPackage({ cache, work, arch: "amd64", version: "1.0" });
   const internet = { folder: downloads({ cache, work }), ...startRelay({ root, work }) };
-  return { CONTAINER_FILES: JSON.stringify({ root, work, internet, built: resolve(built) }) };
+  const files: ContainerFiles = { root, work, internet, built: resolve(built) };
+  return { CONTAINER_FILES: JSON.stringify(files) };
 }
 
 // unshare ignores these signals, but ends when this process ends.

@@ -13,12 +13,12 @@ const CACHE = join(
   "watercooler-home-assistant",
 );
 
-const installed = (program) => spawnSync(program, ["--version"]).status === 0;
-const run = (program, ...args) =>
+const installed = (program: string) => spawnSync(program, ["--version"]).status === 0;
+const run = (program: string, ...args: string[]) =>
   execFileSync(program, args, { encoding: "utf8", stdio: ["ignore", "pipe", "inherit"] });
 
 /** Returns the path of a Python that has Home Assistant. Throws if it can't be installed. */
-export function installHomeAssistant() {
+export function installHomeAssistant(): string {
   const folder = join(CACHE, VERSION);
   const python = join(folder, "bin", "python");
   const done = join(folder, "installed");
@@ -36,7 +36,7 @@ export function installHomeAssistant() {
 }
 
 /** Creates a Python environment with pip. Throws if there is no recent Python. */
-export function createEnvironment(folder) {
+export function createEnvironment(folder: string) {
   if (installed(`python${PYTHON}`)) return run(`python${PYTHON}`, "-m", "venv", folder);
   if (!installed("micromamba")) throw new Error(`install python${PYTHON} or micromamba first`);
   const channel = ["--override-channels", "--channel", "conda-forge"];

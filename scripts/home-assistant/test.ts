@@ -4,11 +4,11 @@ import { spawn } from "node:child_process";
 import { suiteArgs } from "../testing/test-args.ts";
 import { installHomeAssistant, VERSION } from "./install.ts";
 
-const env = { ...process.env, PATH: `${process.env.PATH}:/usr/sbin:/sbin` };
+const env: NodeJS.ProcessEnv = { ...process.env, PATH: `${process.env.PATH}:/usr/sbin:/sbin` };
 try {
   env.HOME_ASSISTANT_PYTHON = installHomeAssistant();
 } catch (error) {
-  console.error(`Can't install Home Assistant ${VERSION}: ${error.message}`);
+  console.error(`Can't install Home Assistant ${VERSION}: ${(error as Error).message}`);
   process.exit(1);
 }
 
@@ -16,5 +16,5 @@ try {
 const isolated = ["--net", "--map-root-user", "sh", "-c", 'ip link set lo up && exec "$@"', "sh"];
 const command = [process.execPath, ...suiteArgs("home-assistant")];
 const tests = spawn("unshare", [...isolated, ...command], { stdio: "inherit", env });
-for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => tests.kill(signal));
+for (const signal of ["SIGINT", "SIGTERM"] as const) process.on(signal, () => tests.kill(signal));
 tests.once("exit", (code) => process.exit(code ?? 1));

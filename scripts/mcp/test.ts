@@ -15,7 +15,8 @@ const done = join(folder, "installed");
 if (!existsSync(done)) {
   console.log(`Installing the client and the conformance suite in ${folder} ...`);
   rmSync(folder, { recursive: true, force: true });
-  const run = (program, ...args) => execFileSync(program, args, { stdio: "inherit" });
+  const run = (program: string, ...args: string[]) =>
+    execFileSync(program, args, { stdio: "inherit" });
   run("python3", "-m", "venv", folder);
   run(join(folder, "bin/pip"), "install", "--quiet", `mcp==${CLIENT}`);
   const suite = `@modelcontextprotocol/conformance@${CONFORMANCE}`;

@@ -43,13 +43,14 @@ touch etc/machine-id
 echo 127.0.0.1 localhost virtual-pi >etc/hosts`;
 const UNPACK = ["mmdebstrap", "--arch=arm64", "--variant=extract"];
 
-const run = (file, args, cwd) => execFileSync(file, args, { cwd, encoding: "utf8", stdio: "pipe" });
+const run = (file: string, args: readonly string[], cwd: string) =>
+  execFileSync(file, args, { cwd, encoding: "utf8", stdio: "pipe" });
 
 /**
  * Returns the kernel image for a "generic" machine or for the Pi's own "board", its modules in the
  * order to load them, the device tree of a Pi Zero 2 W, and BusyBox for the initramfs.
  */
-export function arm64Kernel(cache, machine) {
+export function arm64Kernel(cache: string, machine: keyof typeof KERNELS) {
   const { name, drivers } = KERNELS[machine];
   const root = once(join(cache, `arm64-${name}-${SUITE}`), (folder) => {
     console.log("Downloading Linux for arm64 ...");
@@ -61,6 +62,8 @@ export function arm64Kernel(cache, machine) {
     run("find", ["usr", "-name", "*.ko.xz", "-exec", "unxz", "{}", "+"], folder);
   });
   const image = readdirSync(join(root, "boot")).find((file) => file.startsWith("vmlinuz-"));
+  if (image === undefined) throw new Error(`The package ${name} contains no kernel image.`);
+
   return {
     image: join(root, "boot", image),
     modules: inOrder(join(root, "usr"), [...drivers, ...FILE_SYSTEMS]),
@@ -73,7 +76,7 @@ export function arm64Kernel(cache, machine) {
  * Returns the command line that starts Debian 13's QEMU for arm64, even on an older Debian. Older
  * versions of QEMU don't have the Pi's I2C controller.
  */
-export function unpackQemu(cache) {
+export function unpackQemu(cache: string): string[] {
   const root = once(join(cache, `qemu-arm-${SUITE}`), (folder) => {
     console.log(`Downloading QEMU from Debian ${SUITE} ...`);
     const unpack = ["mmdebstrap", "--variant=extract", "--quiet", "--include=qemu-system-arm"];
@@ -87,7 +90,7 @@ export function unpackQemu(cache) {
 }
 
 /** A read-only disk with Debian. */
-export function arm64Root(cache) {
+export function arm64Root(cache: string): string {
   const key = createHash("sha256")
     .update(PACKAGES + CONFIGURE)
     .digest("hex")

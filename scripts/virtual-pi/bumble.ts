@@ -6,7 +6,7 @@ import { once, tidy } from "./kernel.ts";
 const VERSION = "0.0.236";
 
 /** Returns the path of a Python that has Bumble. */
-export function bumble(cache) {
+export function bumble(cache: string): string {
   const made = once(join(cache, `bumble-${VERSION}`), (folder) => {
     console.log(`Installing Bumble ${VERSION} ...`);
     execFileSync("python3", ["-m", "venv", folder]);

@@ -1,6 +1,6 @@
 // The disks of the virtual Pi: Debian with systemd, a disk with Node.js and Watercooler, and the
 // initramfs that mounts both.
-import { execFileSync } from "node:child_process";
+import { type ExecFileSyncOptions, execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import {
   chmodSync,
@@ -15,16 +15,24 @@ import {
 } from "node:fs";
 import { basename, join } from "node:path";
 import { buildSync } from "esbuild";
+import { type LockFile, manifestOf } from "../bundle/manifest.ts";
 import { download, once, tidy } from "./kernel.ts";
+import type { Folders } from "./tools.ts";
+
+interface BootParts extends Folders {
+  readonly modules: readonly string[];
+  /** A guest with another processor than this machine needs a BusyBox of its own. */
+  readonly guestBusybox?: string;
+}
 
 const GUEST = "test/system/hardware/guest";
 /** The files that give a real Pi access to its devices. The guest must not have better ones. */
-const OWN_FILES = [
+const OWN_FILES: readonly (readonly [from: string, to: string])[] = [
   ["deploy/deb/files/udev.rules", "udev/rules.d/60-watercooler.rules"],
   ["deploy/deb/files/bluetooth.conf", "systemd/system/bluetooth.service.d/10-watercooler.conf"],
   ...["service", "timer"]
     .map((type) => `watercooler-bluetooth-cache.${type}`)
-    .map((name) => [`deploy/deb/files/${name}`, `systemd/system/${name}`]),
+    .map((name) => [`deploy/deb/files/${name}`, `systemd/system/${name}`] as const),
   ["systemd/sysusers.conf", "sysusers.d/watercooler.conf"],
   ["systemd/watercooler.service", "systemd/system/watercooler.service"],
 ];
@@ -49,11 +57,14 @@ const UNCOMPRESSED = ["-noI", "-noD", "-noF", "-noX", "-no-progress", "-quiet"];
 /** Enough to build the package. */
 const DISK_SIZE = "3G";
 
-const run = (file, args, options = {}) =>
-  execFileSync(file, args, { encoding: "utf8", stdio: ["ignore", "pipe", "pipe"], ...options });
+const run = (
+  file: string,
+  args: readonly string[],
+  options: Pick<ExecFileSyncOptions, "input" | "stdio"> = {},
+) => execFileSync(file, args, { encoding: "utf8", stdio: ["ignore", "pipe", "pipe"], ...options });
 
 /** Runs a command line that ends with mmdebstrap and a suite, and writes root.squashfs. */
-export function writeRoot(folder, mmdebstrap) {
+export function writeRoot(folder: string, mmdebstrap: readonly string[]): void {
   const tar = join(folder, "root.tar");
   run("nice", [...mmdebstrap, tar, "--quiet"]);
   const args = ["-c", `exec sqfstar ${UNCOMPRESSED.join(" ")} "$1" <"$0"`];
@@ -65,7 +76,12 @@ export function writeRoot(folder, mmdebstrap) {
  * A read-only disk with Debian, and with `more` packages than the few that every guest has. The
  * cache keeps one disk of each `name`.
  */
-export function rootImage(cache, suite, more = [], name = "root") {
+export function rootImage(
+  cache: string,
+  suite: string,
+  more: readonly string[] = [],
+  name = "root",
+): string {
   const packages = [...ROOT_PACKAGES, ...more].join();
   const key = createHash("sha256").update(packages).digest("hex").slice(0, 12);
   const prefix = `${name}-${suite}-`;
@@ -77,14 +93,19 @@ export function rootImage(cache, suite, more = [], name = "root") {
   return join(image, "root.squashfs");
 }
 
-/** Compiles the agent into this folder, because the virtual Pi has no tsx. */
-function writeAgent(folder) {
+/**
+ * Compiles the agent into this folder. Node.js could remove the types itself, but it would load a
+ * WebAssembly compiler for that at every boot of an emulated machine.
+ */
+function writeAgent(folder: string) {
   buildSync({ entryPoints: [AGENT], outfile: join(folder, "agent.mjs"), format: "esm" });
 }
 
 /** The folders of the packages that users install, without the development packages. */
 function productionModules() {
-  const { packages } = JSON.parse(readFileSync("node_modules/.package-lock.json", "utf8"));
+  const { packages }: LockFile = JSON.parse(
+    readFileSync("node_modules/.package-lock.json", "utf8"),
+  );
   return Object.entries(packages)
     .filter(([, { dev, devOptional, link }]) => !dev && !devOptional && !link)
     .map(([path]) => path)
@@ -94,10 +115,10 @@ function productionModules() {
 /**
  * A read-only disk with this Node.js, Watercooler, and the agent that runs commands for the tests.
  */
-export function appImage(work) {
+export function appImage(work: string): string {
   const folder = join(work, "app");
   const program = join(folder, "watercooler");
-  const { files } = JSON.parse(readFileSync("package.json", "utf8"));
+  const { files = [] } = manifestOf(".");
   const included = files.filter((path) => !path.startsWith("!"));
   for (const path of ["package.json", ...included, ...productionModules()]) {
     cpSync(path, join(program, path), { recursive: true, dereference: true });
@@ -112,7 +133,11 @@ export function appImage(work) {
 /**
  * A read-only disk with Node.js, the agent, the installer and Debian packages for it.
  */
-export function packagesImage(work, packages, node = process.execPath) {
+export function packagesImage(
+  work: string,
+  packages: readonly string[],
+  node = process.execPath,
+): string {
   const folder = join(work, "app");
   const service = "virtual-pi-agent.service";
   const units = "etc/systemd/system";
@@ -130,7 +155,7 @@ export function packagesImage(work, packages, node = process.execPath) {
 }
 
 /** Turns a folder into a read-only disk, and removes the folder. */
-function packedImage(folder) {
+function packedImage(folder: string) {
   const image = `${folder}.squashfs`;
   run("nice", ["mksquashfs", folder, image, "-all-root", ...UNCOMPRESSED]);
   rmSync(folder, { recursive: true });
@@ -138,14 +163,14 @@ function packedImage(folder) {
 }
 
 /** An empty writable disk. Its file grows with what is written. */
-export function emptyDisk(work) {
+export function emptyDisk(work: string): string {
   const image = join(mkdtempSync(join(work, "disk-")), "disk.ext4");
   run("mkfs.ext4", ["-q", "-F", image, DISK_SIZE]);
   return image;
 }
 
 /** A drive with a partition for each of these disks, in their order. */
-export function partitionedImage(work, disks) {
+export function partitionedImage(work: string, disks: readonly string[]): string {
   const drive = join(work, "drive.img");
   let startMiB = 1;
   const partitions = [];
@@ -161,7 +186,7 @@ export function partitionedImage(work, disks) {
 }
 
 /** The initramfs: BusyBox, kernel modules in the order to load them, and the init script. */
-export function bootImage({ cache, work, modules, guestBusybox }) {
+export function bootImage({ cache, work, modules, guestBusybox }: BootParts): string {
   const tools = once(join(cache, "busybox"), (folder) => {
     run("dpkg-deb", ["-x", download("busybox-static", folder), folder]);
   });
@@ -169,6 +194,8 @@ export function bootImage({ cache, work, modules, guestBusybox }) {
   mkdirSync(join(folder, "modules"), { recursive: true });
   mkdirSync(join(folder, "bin"));
   const busybox = [join(tools, "bin/busybox"), join(tools, "usr/bin/busybox")].find(existsSync);
+  if (busybox === undefined) throw new Error("The package busybox-static contains no BusyBox.");
+
   copyFileSync(guestBusybox ?? busybox, join(folder, "bin/busybox"));
   copyFileSync(join(GUEST, "init"), join(folder, "init"));
   chmodSync(join(folder, "init"), 0o755);

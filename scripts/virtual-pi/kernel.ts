@@ -1,6 +1,6 @@
 // The kernel of the virtual Pi: Debian's, with two more modules. One is the kernel's GPIO
 // simulator, which Debian does not build. The other is our I2C bus with a BME280.
-import { execFileSync } from "node:child_process";
+import { type ExecFileSyncOptions, execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import {
   copyFileSync,
@@ -44,21 +44,21 @@ const SOURCES = ["drivers/gpio/gpio-sim.c", "drivers/gpio/gpiolib.h", "kernel/ir
 /** An unfinished part older than this was abandoned. */
 const PART_MS_MAX = 3_600_000;
 
-const sh = (command, options = {}) =>
+const sh = (command: string, options: Pick<ExecFileSyncOptions, "cwd" | "stdio"> = {}) =>
   execFileSync("bash", ["--norc", "-euo", "pipefail", "-c", command], {
     encoding: "utf8",
     ...options,
   });
 
 /** The dependencies of a package with matching names. Empty if apt does not know the package. */
-function dependency(of, pattern) {
+function dependency(of: string, pattern: RegExp) {
   const out = sh(`apt-cache depends ${of} 2>/dev/null || true`);
-  const found = [...out.matchAll(/Depends: (\S+)/g)].map(([, name]) => name);
+  const found = [...out.matchAll(/Depends: (\S+)/g)].map(([, name = ""]) => name);
   return found.filter((name) => pattern.test(name));
 }
 
 /** Removes older versions of `kept` and abandoned parts. */
-export function tidy(kept, prefix) {
+export function tidy(kept: string, prefix: string): void {
   for (const name of readdirSync(dirname(kept)).filter((found) => found.startsWith(prefix))) {
     const path = join(dirname(kept), name);
     const isBeingMade =
@@ -68,7 +68,7 @@ export function tidy(kept, prefix) {
 }
 
 /** Downloads a package without installing it. Returns the file. */
-export function download(name, into) {
+export function download(name: string, into: string): string {
   mkdirSync(into, { recursive: true });
   sh(`apt-get -q -o APT::Sandbox::User=root download ${name}`, { cwd: into, stdio: "pipe" });
   const [file] = readdirSync(into).filter((found) => found.startsWith(`${name}_`));
@@ -77,7 +77,7 @@ export function download(name, into) {
 }
 
 /** Creates `made` with `make(folder)` unless it exists. Safe if several processes do it at once. */
-export function once(made, make) {
+export function once(made: string, make: (folder: string) => void): string {
   if (existsSync(made)) return made;
   const folder = mkdtempSync(`${made}.part-`);
   try {
@@ -91,11 +91,13 @@ export function once(made, make) {
   return made;
 }
 
-function unpack(release, folder) {
+function unpack(release: string, folder: string) {
   console.log(`Downloading Linux ${release} with headers and source ...`);
   if (process.getuid?.() === 0) sh("apt-get -q update", { stdio: "pipe" });
   const headers = `linux-headers-${release}`;
   const [source] = dependency("linux-source", /^linux-source-/);
+  if (source === undefined) throw new Error("apt does not know the package linux-source.");
+
   const parts = [
     `linux-image-${release}`,
     headers,
@@ -120,14 +122,14 @@ function unpack(release, folder) {
 }
 
 /** The modules to load, each after its dependencies. */
-export function inOrder(root, wanted) {
+export function inOrder(root: string, wanted: readonly string[]): string[] {
   const files = new Map(
-    readdirSync(join(root, "lib/modules"), { recursive: true })
+    readdirSync(join(root, "lib/modules"), { recursive: true, encoding: "utf8" })
       .filter((path) => path.endsWith(".ko"))
       .map((path) => [nameOf(path), join(root, "lib/modules", path)]),
   );
-  const order = [];
-  const visit = (name) => {
+  const order: string[] = [];
+  const visit = (name: string) => {
     const file = files.get(nameOf(name));
     if (file === undefined) throw new Error(`This kernel has no module "${name}".`);
     const [, needs = ""] = /\0depends=([^\0]*)/.exec(readFileSync(file, "latin1")) ?? [];
@@ -138,9 +140,9 @@ export function inOrder(root, wanted) {
   return order;
 }
 
-const nameOf = (path) => basename(path, ".ko").replaceAll("-", "_");
+const nameOf = (path: string) => basename(path, ".ko").replaceAll("-", "_");
 
-function build(root, release, folder) {
+function build(root: string, release: string, folder: string) {
   for (const path of [join(root, "source"), OURS]) {
     for (const file of readdirSync(path)) copyFileSync(join(path, file), join(folder, file));
   }
@@ -166,13 +168,13 @@ function releaseNow() {
   return image?.replace("linux-image-", "");
 }
 
-function updated(look) {
+function updated(look: () => string | undefined) {
   if (process.getuid?.() === 0) sh("apt-get -q update", { stdio: "pipe" });
   return look();
 }
 
 /** The kernel image and its modules in the order to load them. Both are cached. */
-export function kernel(cache) {
+export function kernel(cache: string) {
   const release = releaseNow() ?? updated(releaseNow);
   if (release === undefined)
     throw new Error("apt does not know linux-image-amd64. Run: sudo apt-get update");

@@ -1,6 +1,7 @@
 // "npm run tool -- test-arm64": publishes two versions of the arm64 package with a throwaway key.
 // Then the tests in test/system/arm64 install them on an emulated arm64 Debian 13.
 import { join } from "node:path";
+import type { InstallFiles } from "#test/system/install/installed-pi";
 import { FIRST_RUN, ReleaseOwner } from "../../test/deploy/release-owner.ts";
 import { arm64Kernel, arm64Root } from "./arm64.ts";
 import { bootImage, emptyDisk, packagesImage } from "./images.ts";
@@ -17,9 +18,9 @@ const MORE_TOOLS = {
 
 const { cache, work } = prepare(MORE_TOOLS);
 
-function make() {
+function make(): Omit<InstallFiles, "secondDisk" | "updates"> {
   const { image, modules, busybox } = arm64Kernel(cache, "generic");
-  const versions = [OLDER, NEWER];
+  const versions = [OLDER, NEWER] as const;
   const owner = new ReleaseOwner(join(work, "owner"));
   owner.run("set-up", "http://127.0.0.1:8000/releases", "--allow-http", ...FIRST_RUN);
   const releases = versions.map((version) => {

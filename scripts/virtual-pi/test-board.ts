@@ -2,6 +2,7 @@
 // it on QEMU's model of a Raspberry Pi's own chip.
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import type { MachineFiles } from "#test/system/hardware/machine";
 import { buildRegisters } from "../../test/system/hardware/header.ts";
 import { arm64Kernel, arm64Root, unpackQemu } from "./arm64.ts";
 import { bootImage, emptyDisk, packagesImage, partitionedImage } from "./images.ts";
@@ -24,7 +25,7 @@ function writeRegisters() {
   return file;
 }
 
-function make() {
+function make(): MachineFiles & { readonly version: string } {
   const { image, modules, deviceTree, busybox } = arm64Kernel(cache, "board");
   const deb = testPackage({ cache, work, arch: "arm64", version: OLDER });
   const root = arm64Root(cache);

@@ -1,6 +1,7 @@
 // "npm run tool -- test-wifi": boots a virtual Pi with two simulated radios, NetworkManager and
 // hostapd, and runs the tests in test/system/wifi.
 import { join } from "node:path";
+import type { MachineFiles } from "#test/system/hardware/machine";
 import { bootImage, packagesImage, rootImage } from "./images.ts";
 import { inOrder, kernel } from "./kernel.ts";
 import { orExit, prepare, runTests } from "./tools.ts";
@@ -11,7 +12,7 @@ const CIPHERS = ["ctr", "ccm", "cmac", "gcm", "ghash_generic"];
 
 const { cache, debian, work } = prepare();
 
-function make() {
+function make(): MachineFiles {
   const { image, release, modules } = kernel(cache);
   const radios = inOrder(join(cache, `linux-${release}`), [...CIPHERS, "mac80211_hwsim"]);
   return {

@@ -8,7 +8,7 @@ import { until } from "../hardware/watching.ts";
 import { type BuiltPackage, Releases } from "./releases.ts";
 
 /** Files that scripts/containers/test-updates.ts creates before it starts these tests. */
-interface ContainerFiles extends BuiltPackage {
+export interface ContainerFiles extends BuiltPackage {
   readonly root: string;
   readonly internet: {
     /** It has a subfolder with the files of each web server. */
