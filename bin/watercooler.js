@@ -1,4 +1,5 @@
 #!/usr/bin/env node
+// @ts-check
 // Old syntax, because old versions of Node.js must be able to read this file.
 if (parseInt(process.versions.node, 10) < 26) {
   console.error(
@@ -24,4 +25,10 @@ if (process.argv[2] === "up" && fs.existsSync(folder)) {
 
 // A program that ends without setting its exit code has waited for something that never came.
 process.exitCode = 1;
-import("../dist/app/main.js").then((program) => program.main());
+
+// With the path in a variable, the compiler checks this call against the source, and doesn't look
+// for the bundle.
+var bundle = "../dist/app/main.js";
+/** @type {Promise<typeof import("../src/main.ts")>} */
+var loading = import(bundle);
+loading.then((program) => program.main());

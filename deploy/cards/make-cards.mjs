@@ -1,10 +1,11 @@
+// @ts-check
 // Creates the files for the boot partition of many SD cards, so that each Pi joins your office with
 // its name and room at the first start.
 //
 //   node make-cards.mjs cards.csv --join CODE --deb FILE.deb --ssh-key KEY.pub --out cards
 //
 // The first line of the table is "name,room". The room can be empty. The program needs only Node.js
-// 20. docs/getting-started.md explains every step.
+// 20, which is why it is JavaScript. docs/getting-started.md explains every step.
 import { randomUUID } from "node:crypto";
 import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
@@ -20,6 +21,7 @@ const USER_NAME = /^(?!root$|watercooler$)[a-z][a-z0-9-]{0,31}$/;
 /** Eight groups of five letters and digits. */
 const CODE = /^(?:[0-9a-z]{5}-){7}[0-9a-z]{5}$/i;
 const COLUMNS = ["name", "room"];
+const TOO_MANY_CELLS = "This row has more cells than the first line. Remove the extra cells.";
 /** A larger table is probably the wrong file. A guess. */
 const CARDS_MAX = 200;
 /** Our files on the boot partition, as a running Raspberry Pi OS sees them. */
@@ -51,6 +53,24 @@ Options:
   --country CC          The two-letter code of the country where you use the Wi-Fi, such as PT.
   -h, --help            Show this help.`;
 
+/**
+ * @typedef {ReturnType<typeof read>["values"]} Options
+ * @typedef {{ name: string, room: string }} Card
+ * @typedef {{ name: string, password: string, country: string }} Wifi
+ */
+
+/**
+ * The settings that are the same on all cards.
+ * @typedef {object} Shared
+ * @property {string} code
+ * @property {string} deb
+ * @property {string[]} peers
+ * @property {string} user
+ * @property {string} key
+ * @property {string} timeZone
+ * @property {Wifi | undefined} wifi
+ */
+
 /** A mistake of the user. The message is one line that says what to do. */
 class Mistake extends Error {}
 
@@ -60,12 +80,11 @@ function main() {
   const [table, ...more] = positionals;
   if (table === undefined || more.length > 0)
     throw new Mistake("Specify exactly one CSV file. See --help.");
-  for (const name of ["join", "deb", "ssh-key", "out"]) {
-    if (values[name] === undefined)
-      throw new Mistake(`The option --${name} is required. See --help.`);
-  }
-  const { deb, out } = values;
-  if (!CODE.test(values.join)) {
+  const code = required(values, "join");
+  const deb = required(values, "deb");
+  const keyFile = required(values, "ssh-key");
+  const out = required(values, "out");
+  if (!CODE.test(code)) {
     throw new Mistake(
       'The join code must have eight groups of five characters. Copy it from "watercooler pis add".',
     );
@@ -80,9 +99,12 @@ function main() {
   }
   const cards = cardsOf(text(table), table);
   const shared = {
-    ...values,
+    code,
+    deb,
+    peers: values.peer ?? [],
+    user: values.user,
     wifi: wifiOf(values),
-    key: keyOf(values),
+    key: keyOf(keyFile),
     timeZone: timeZoneOf(values),
   };
   for (const card of cards) write(join(out, card.name), card, shared);
@@ -96,9 +118,20 @@ function main() {
   );
 }
 
+/**
+ * @param {Options} values
+ * @param {"join" | "deb" | "ssh-key" | "out"} name
+ */
+function required(values, name) {
+  const value = values[name];
+  if (value === undefined) throw new Mistake(`The option --${name} is required. See --help.`);
+  return value;
+}
+
+/** @param {string[]} args */
 function read(args) {
-  const one = { type: "string" };
-  const options = {
+  const one = /** @type {const} */ ({ type: "string" });
+  const options = /** @type {const} */ ({
     join: one,
     deb: one,
     out: one,
@@ -110,23 +143,30 @@ function read(args) {
     "wifi-password": one,
     country: one,
     help: { type: "boolean", short: "h" },
-  };
+  });
   try {
     return parseArgs({ args, options, allowPositionals: true });
   } catch (error) {
-    throw new Mistake(`${error.message.split(/[.\n]/)[0]}. See --help.`);
+    const { message } = /** @type {Error} */ (error);
+    throw new Mistake(`${message.split(/[.\n]/)[0]}. See --help.`);
   }
 }
 
+/** @param {string} path */
 function text(path) {
   try {
     return readFileSync(path, "utf8").replace(/^\uFEFF/, "");
   } catch (error) {
-    throw new Mistake(`${path} can't be read (${error.code}). Check that the path is correct.`);
+    const { code } = /** @type {NodeJS.ErrnoException} */ (error);
+    throw new Mistake(`${path} can't be read (${code}). Check that the path is correct.`);
   }
 }
 
-/** Reads and checks the rows of the table. */
+/**
+ * Reads and checks the rows of the table.
+ * @param {string} content
+ * @param {string} path
+ */
 function cardsOf(content, path) {
   const rows = content.split(/\r?\n/).map((line, at) => ({ line: at + 1, cells: cellsOf(line) }));
   const [head, ...rest] = rows.filter(({ cells }) => cells.some((cell) => cell !== ""));
@@ -135,11 +175,15 @@ function cardsOf(content, path) {
   if (!names.includes("name") || unknown.length > 0) {
     throw new Mistake(`${path}: The first line must be "name,room".`);
   }
+  /** @type {Map<string, number>} */
   const lineOf = new Map();
   const cards = rest.map(({ line, cells }) => {
-    const row = Object.fromEntries(names.map((name, at) => [name, cells[at] ?? ""]));
-    const card = { name: row.name, room: row.room || row.name.replace(/-pi$/, "") };
-    const problem = problemOf(card, cells.length > names.length, lineOf.get(card.name));
+    const { name = "", room } = Object.fromEntries(
+      names.map((column, at) => [column, cells[at] ?? ""]),
+    );
+    const card = { name, room: room || name.replace(/-pi$/, "") };
+    const problem =
+      cells.length > names.length ? TOO_MANY_CELLS : problemOf(card, lineOf.get(name));
     if (problem !== undefined) throw new Mistake(`${path}:${line}: ${problem}`);
     lineOf.set(card.name, line);
     return card;
@@ -153,10 +197,11 @@ function cardsOf(content, path) {
   return cards;
 }
 
-function problemOf({ name, room }, hasMore, line) {
-  if (hasMore) {
-    return "This row has more cells than the first line. Remove the extra cells.";
-  }
+/**
+ * @param {Card} card
+ * @param {number | undefined} line An earlier line with the same name.
+ */
+function problemOf({ name, room }, line) {
   if (!HOST_NAME.test(name)) {
     return `"${name}" is not a valid host name. Use up to 63 lower-case letters, digits and dashes.`;
   }
@@ -167,16 +212,20 @@ function problemOf({ name, room }, hasMore, line) {
   return `"${room}" is not a valid room name. Use lower-case letters, digits, dots, dashes and underscores.`;
 }
 
-/** Splits a line of CSV. Names contain no commas, so quotes are simply removed. */
+/**
+ * Splits a line of CSV. Names contain no commas, so quotes are simply removed.
+ * @param {string} line
+ */
 function cellsOf(line) {
   return line.split(/[,;\t]/).map((cell) => cell.trim().replace(/^"(.*)"$/, "$1"));
 }
 
-function wifiOf({ wifi, "wifi-password": passwordFile, country }) {
+/** @param {Options} options */
+function wifiOf({ wifi, "wifi-password": passwordFile, country = "" }) {
   if (wifi === undefined) return undefined;
   if (passwordFile === undefined)
     throw new Mistake("The option --wifi also needs --wifi-password FILE.");
-  if (!/^[A-Z]{2}$/.test(country ?? "")) {
+  if (!/^[A-Z]{2}$/.test(country)) {
     throw new Mistake("The option --wifi also needs a country code, such as --country PT.");
   }
   if (!isCountry(country)) {
@@ -188,7 +237,10 @@ function wifiOf({ wifi, "wifi-password": passwordFile, country }) {
   return { name: wifi, password, country };
 }
 
-/** Whether a code is a country's. For any other code, such as UK, raspi-config leaves Wi-Fi off. */
+/**
+ * Whether a code is a country's. For any other code, such as UK, raspi-config leaves Wi-Fi off.
+ * @param {string} code
+ */
 function isCountry(code) {
   return !existsSync(ZONE_TABLE) || text(ZONE_TABLE).includes(`\n${code}\t`);
 }
@@ -197,6 +249,7 @@ function isCountry(code) {
  * Returns the chosen time zone, or that of this computer. Node.js still uses some former names,
  * such as Asia/Calcutta, for which Debian 13 has no file. We therefore look for the zone's current
  * name in the system's own list.
+ * @param {Options} options
  */
 function timeZoneOf({ "time-zone": chosen }) {
   const zone = resolveZone(chosen);
@@ -205,6 +258,7 @@ function timeZoneOf({ "time-zone": chosen }) {
   }
 
   const table = existsSync(ZONE_TABLE) ? text(ZONE_TABLE) : "";
+  /** @type {string[]} */
   const names = table.match(/(?<=^\w\w\t\S+\t)\S+/gm) ?? [];
   if (names.includes(zone)) return zone;
   return names.find((name) => resolveZone(name) === zone) ?? zone;
@@ -212,6 +266,7 @@ function timeZoneOf({ "time-zone": chosen }) {
 
 /**
  * Returns the name that Node.js has for a time zone, or undefined for an unknown zone or offset.
+ * @param {string | undefined} timeZone
  */
 function resolveZone(timeZone) {
   try {
@@ -222,12 +277,18 @@ function resolveZone(timeZone) {
   }
 }
 
-function keyOf({ "ssh-key": path }) {
+/** @param {string} path */
+function keyOf(path) {
   const key = text(path).trim();
   if (/^(?:ssh|ecdsa|sk-)\S* \S+/.test(key) && !key.includes("\n")) return key;
   throw new Mistake(`${path} is not a public SSH key. Use the file that ends in .pub.`);
 }
 
+/**
+ * @param {string} folder
+ * @param {Card} card
+ * @param {Shared} shared
+ */
 function write(folder, card, shared) {
   const { deb } = shared;
   mkdirSync(join(folder, "watercooler"), { recursive: true });
@@ -242,12 +303,16 @@ function write(folder, card, shared) {
   copyFileSync(deb, join(folder, "watercooler", basename(deb)));
   copyFileSync(INSTALLER, join(folder, "watercooler", "install.sh"));
   // The installer deletes this file. cloud-init would keep copies of a code in "user-data".
-  writeFileSync(join(folder, "watercooler", "join-code"), `${shared.join.toUpperCase()}\n`);
+  writeFileSync(join(folder, "watercooler", "join-code"), `${shared.code.toUpperCase()}\n`);
 }
 
-/** The tasks of cloud-init, which runs only at the first start. */
-function userData({ name, room }, { peer = [], user, key, deb, wifi, timeZone }) {
-  const mesh = peer.length > 0 && { mesh: { peers: peer } };
+/**
+ * The tasks of cloud-init, which runs only at the first start.
+ * @param {Card} card
+ * @param {Shared} shared
+ */
+function userData({ name, room }, { peers, user, key, deb, wifi, timeZone }) {
+  const mesh = peers.length > 0 && { mesh: { peers } };
   const config = { node: { name, room }, data: "/var/lib/watercooler", ...mesh };
   return {
     hostname: name,
@@ -280,6 +345,7 @@ function userData({ name, room }, { peer = [], user, key, deb, wifi, timeZone })
  * Returns the commands that turn Wi-Fi on. Raspberry Pi OS comes with Wi-Fi off, and raspi-config
  * turns it on when it sets the country. We then wait for a connection, because the installer may
  * have to download packages.
+ * @param {Wifi} wifi
  */
 function turnOnWifi({ country }) {
   return [
@@ -293,6 +359,7 @@ function turnOnWifi({ country }) {
  *
  * Raspberry Pi OS keeps the connection from "network-config" in /etc/netplan, where a power cut can
  * leave it empty (raspberrypi/trixie-feedback#99). NetworkManager then uses this copy.
+ * @param {Wifi} wifi
  */
 function wifiFallbackOf({ name, password }) {
   const content = `[connection]
@@ -312,6 +379,7 @@ psk=${password.replaceAll("\\", "\\\\").replaceAll(" ", "\\s")}
   return { path: WIFI_FALLBACK, permissions: "0600", content };
 }
 
+/** @param {Shared} shared */
 function networkOf({ wifi }) {
   const common = { dhcp4: true, optional: true };
   return {
@@ -331,7 +399,11 @@ function networkOf({ wifi }) {
   };
 }
 
-/** Writes YAML. Values are written as JSON, which is valid YAML. */
+/**
+ * Writes YAML. Values are written as JSON, which is valid YAML.
+ * @param {object} value
+ * @returns {string}
+ */
 function yaml(value, indent = "") {
   if (Array.isArray(value)) {
     return value.map((one) => `${indent}- ${leafOr(one, `${indent}  `).trimStart()}`).join("");
@@ -344,6 +416,10 @@ function yaml(value, indent = "") {
   return lines.join("");
 }
 
+/**
+ * @param {unknown} value
+ * @param {string} indent
+ */
 function leafOr(value, indent) {
   if (typeof value === "object" && value !== null) return yaml(value, indent);
   return `${JSON.stringify(value)}\n`;

@@ -1,13 +1,16 @@
+// @ts-check
 // Simulates faults in a node. Tests load it with NODE_OPTIONS=--import=..., so the node has no code
 // for it. At SIGUSR2, it executes the command in the file $FAULT_FILE. It is plain JavaScript,
-// because tsx would add to the memory that those tests measure.
+// because Node.js needs about 14 MB to remove types, and those tests measure the node's memory.
 import { readFileSync } from "node:fs";
 import { Server } from "node:http";
 
 let isMute = false;
+/** @type {unknown[]} */
 const leaked = [];
 const { emit } = Server.prototype;
 Object.defineProperty(Server.prototype, "emit", {
+  /** @param {unknown[]} event */
   value: function muted(...event) {
     return isMute && event[0] === "request" ? true : Reflect.apply(emit, this, event);
   },

@@ -19,7 +19,7 @@ export const RELEASED_APIS = inRepository("test/system/released/openapi");
 export const BUILT_API = inRepository("dist/app/openapi.json");
 
 export const PI_NAME = "lab-pi";
-const CLOCK = new URL("./clock.mjs", import.meta.url).href;
+const CLOCK = new URL("./clock.ts", import.meta.url).href;
 
 interface SavedPiOptions {
   readonly data: string;

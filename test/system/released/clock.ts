@@ -20,15 +20,17 @@ let gainedMs = 0;
 Date.now = () => real.wallMs() + offsetMs + gainedMs;
 performance.now = () => real.monotonicMs() + gainedMs;
 
-const openRequests = new Set();
-subscribe("undici:request:create", ({ request }) => openRequests.add(request));
-subscribe("undici:request:trailers", ({ request }) => openRequests.delete(request));
-subscribe("undici:request:error", ({ request }) => openRequests.delete(request));
+const openRequests = new Set<unknown>();
+const requestOf = (message: unknown) => (message as { request: unknown }).request;
+subscribe("undici:request:create", (message) => openRequests.add(requestOf(message)));
+subscribe("undici:request:trailers", (message) => openRequests.delete(requestOf(message)));
+subscribe("undici:request:error", (message) => openRequests.delete(requestOf(message)));
 
 /** Sets a timer that fires once the faster clock has advanced by `afterMs`. */
-function setFastTimeout(run, afterMs = 0, ...args) {
+function setFastTimeout(run: (...args: unknown[]) => void, afterMs = 0, ...args: unknown[]) {
   let startMs = performance.now();
-  const check = () => (performance.now() - startMs >= afterMs ? run(...args) : checkAgain());
+  const check = (): unknown =>
+    performance.now() - startMs >= afterMs ? run(...args) : checkAgain();
   const timer = real.setTimeout(check, Math.min(afterMs, CHECK_MS));
   const checkAgain = timer.refresh.bind(timer);
 
@@ -40,7 +42,7 @@ function setFastTimeout(run, afterMs = 0, ...args) {
 }
 
 process.once("SIGUSR2", () => {
-  globalThis.setTimeout = setFastTimeout;
+  Object.assign(globalThis, { setTimeout: setFastTimeout });
   setInterval(() => {
     if (openRequests.size === 0) gainedMs += TICK_MS * (FAST_SPEED - 1);
   }, TICK_MS).unref();
