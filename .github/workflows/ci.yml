@@ -16,7 +16,17 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [check, slow, quick, oldest, newest, package, install]
+        stage:
+          - check
+          - quick
+          - oldest
+          - essential
+          - package
+          - install
+          - slow 1/4
+          - slow 2/4
+          - slow 3/4
+          - slow 4/4
     runs-on: ubuntu-latest
     timeout-minutes: 45
     # The tests need Debian's packages, and root's rights for network namespaces and loop devices.

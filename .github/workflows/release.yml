@@ -34,7 +34,7 @@ jobs:
           test "$GITHUB_REF_NAME" = "v$(node -p 'require("./package.json").version')"
       - run: npm test
       # The quick tests do not open the page.
-      - run: npm test -- dashboard/dashboard
+      - run: npm run test:files -- test/dashboard/dashboard.essential.test.ts
       - run: npm run check
 
   # The tests run the install scripts and the code of many packages. None of that touches this job.

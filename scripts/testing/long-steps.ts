@@ -54,7 +54,7 @@ function listSeededSteps(files: readonly string[]): Step[] {
     { name: "seeds/properties", args: testArgs(...findPropertyTests(files)) },
     {
       name: "seeds/simulator",
-      args: testArgs("test/simulator/tests/swarm.slow.test.ts"),
+      args: testArgs("test/simulator/tests/swarm.essential.test.ts"),
       env: { SWARM_SEEDS: String(SIMULATIONS) },
     },
     { name: "seeds/fuzz", args: argsOfTool("fuzz", `--count=${FUZZ_INPUTS}`) },

@@ -14,7 +14,7 @@ import { documentedNode, type OpenApi } from "./documented-node.ts";
 const CACHE = process.env.XDG_CACHE_HOME || join(homedir(), ".cache");
 const MODULES = join(CACHE, "watercooler-openapi-client/node_modules");
 const GENERATOR = join(MODULES, ".bin/openapi-typescript");
-const skip = existsSync(GENERATOR) ? false : "openapi-typescript is not installed: see .ci/run";
+const skip = existsSync(GENERATOR) ? false : "openapi-typescript is not installed: see .ci/tools";
 
 const PREAMBLE = `
 import createClient from "openapi-fetch";

@@ -1,5 +1,5 @@
 // Tests the command `query` with a real node, and its failures with a fake one.
-// `readme-demo.slow.test.ts` runs the manual's queries.
+// `readme-demo.essential.test.ts` runs the manual's queries.
 
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";

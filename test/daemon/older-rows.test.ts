@@ -1,4 +1,4 @@
-// Converts the rarer rows and files of versions 0.5.0 to 0.7.0. `older-office.slow.test.ts` and
+// Converts the rarer rows and files of versions 0.5.0 to 0.7.0. `older-office.essential.test.ts` and
 // `test/system/released` use folders that those versions have really written.
 
 import assert from "node:assert/strict";

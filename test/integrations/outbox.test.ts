@@ -1,4 +1,4 @@
-// The quick check that no alarm is lost on its way out. `outbox.slow.test.ts` has more cases.
+// The quick check that no alarm is lost on its way out. `outbox.essential.test.ts` has more cases.
 
 import assert from "node:assert/strict";
 import test from "node:test";

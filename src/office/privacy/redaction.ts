@@ -1,7 +1,7 @@
 // Removes names and addresses from API documents, for readers who may not see them.
 //
 // Documents use the same field names for the same things, so redaction goes by those names.
-// `test/api/visitor-walk.slow.test.ts` checks the result for every operation and live list.
+// `test/api/visitor-walk.essential.test.ts` checks the result for every operation and live list.
 
 import { diagnose } from "#base/problems/diagnoses";
 import { type CodedDiagnosis, diagnosisFields } from "#base/problems/diagnosis";

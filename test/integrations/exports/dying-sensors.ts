@@ -29,7 +29,7 @@ const HEATER = "actuators: [{ name: heater, kind: heating, platform: simulated_s
 
 /** The sensors that die have high values, such as enough CO2 for an alert. */
 export function measuredBy({ dies }: Sensor, kind: Kind): number {
-  // Unlike any other stale value, a wet one still counts for its room. See `leaks.slow.test.ts`.
+  // Unlike any other stale value, a wet one still counts for its room. See `leaks.essential.test.ts`.
   if (kind === "leak") return 0;
   if (isBooleanKind(kind)) return Number(dies);
 

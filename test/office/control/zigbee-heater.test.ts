@@ -1,4 +1,4 @@
-// A heater on an MQTT plug stops without us. `zigbee-heater.slow.test.ts` has the rarer cases.
+// A heater on an MQTT plug stops without us. `zigbee-heater.essential.test.ts` has the rarer cases.
 
 import assert from "node:assert/strict";
 import test from "node:test";

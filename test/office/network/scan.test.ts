@@ -1,5 +1,5 @@
 // Follows hosts from the network to the MAC-to-IP map and the list of people. The subnets are
-// small, so that this is quick. `scan.slow.test.ts` has large subnets and the limits.
+// small, so that this is quick. `scan.essential.test.ts` has large subnets and the limits.
 
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";

@@ -1,5 +1,5 @@
 // Tests the table "When a sensor stops reporting" in docs/wiring.md. Wired sensors and
-// scripts are tested in `stale-values.slow.test.ts`, and the cases that take a whole day in
+// scripts are tested in `stale-values.essential.test.ts`, and the cases that take a whole day in
 // `silent-thermometers.long.test.ts`.
 
 import assert from "node:assert/strict";

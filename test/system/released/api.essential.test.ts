@@ -10,7 +10,7 @@ import { gunzipSync } from "node:zlib";
 import { folder } from "../../support/cli-harness.ts";
 import { BUILT_API, RELEASED_APIS } from "./saved-pi.ts";
 
-const skip = spawnSync("oasdiff", ["--version"]).error && "oasdiff is not installed: see .ci/run";
+const skip = spawnSync("oasdiff", ["--version"]).error && "oasdiff is not installed: see .ci/tools";
 
 /** Where "What is stable" in docs/conventions.md differs from the defaults of oasdiff. */
 const SEVERITIES = [
