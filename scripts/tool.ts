@@ -19,9 +19,7 @@ if (!Object.hasOwn(TOOLS, name)) {
 }
 
 process.chdir(fileURLToPath(new URL("..", import.meta.url)));
-// With --json, the standard output must only contain the tool's results.
-const stdio = ["inherit", process.stderr, "inherit"];
-const setup = spawnSync(process.execPath, ["scripts/setup.js"], { stdio });
+const setup = spawnSync(process.execPath, ["scripts/setup.js"], { stdio: "inherit" });
 if (setup.status !== 0) process.exit(1);
 
 const [, ...args] = TOOLS[name] ?? [];

@@ -42,7 +42,7 @@ async function writeDeclarations() {
   try {
     const program = await api.createProgram([ENTRY], {
       module: ModuleKind.NodeNext,
-      target: ScriptTarget.ES2025,
+      target: ScriptTarget.ESNext,
       strict: true,
       exactOptionalPropertyTypes: true,
       allowImportingTsExtensions: true,
