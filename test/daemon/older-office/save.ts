@@ -1,5 +1,5 @@
 // Lets version 0.5.0 write the three folders again. Run it with the path of a built checkout of the
-// commit 4c81a298: "node --import tsx test/daemon/older-office/save.ts CHECKOUT".
+// commit 4c81a298: "node test/daemon/older-office/save.ts CHECKOUT".
 
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
