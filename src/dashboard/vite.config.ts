@@ -63,6 +63,8 @@ export default defineConfig({
   root: ROOT,
   base: "/",
   resolve: { alias: { "csv-parse/sync": "csv-parse/browser/esm/sync" } },
+  // The development server looks for packages without reading tsconfig.json.
+  optimizeDeps: { rolldownOptions: { transform: { jsx: { importSource: "preact" } } } },
   plugins: [compress(), listFiles, oldBrowserNotice],
   build: {
     outDir: fileURLToPath(new URL("../../dist/dashboard", import.meta.url)),
