@@ -73,8 +73,14 @@ export default defineConfig({
     target: ["chrome80", "edge80", "firefox78", "safari14"],
     // The page's Content-Security-Policy refuses data: addresses, so files are not inlined.
     assetsInlineLimit: 0,
-    // All of the target browsers work without this polyfill.
-    modulePreload: { polyfill: false },
+    modulePreload: {
+      // All of the target browsers work without this polyfill.
+      polyfill: false,
+      // A view loads its styles first, and only then its scripts. After a certificate warning,
+      // Chromium restarts the most urgent request whenever another one opens a connection, so a
+      // style sheet that is requested together with many scripts fails with ERR_TOO_MANY_RETRIES.
+      resolveDependencies: (_, scripts, { hostType }) => (hostType === "html" ? scripts : []),
+    },
     rolldownOptions: {
       output: {
         codeSplitting: {
