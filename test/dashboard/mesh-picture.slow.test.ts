@@ -114,11 +114,11 @@ test("an offline Pi keeps its place and loses its connections", { skip }, async 
   assert.equal(await page.locator(".mesh-connections path").count(), 10);
   await assertTidy(page, "5");
 
-  // The table above the picture grows with the problems, so places are measured within the ring.
+  // The table above the picture grows with the problems, so places are measured within the ring,
+  // and at the same moment as the ring itself.
   const placesInRing = async () => {
-    const [ring] = await boxesOf(page, ".ring-field");
+    const [ring, ...discs] = await boxesOf(page, ".ring-field, .ring-field .pi-disc");
     assert.ok(ring);
-    const discs = await boxesOf(page, ".ring-field .pi-disc");
     return discs.map(({ left, top }) => [left - ring.left, top - ring.top].map(Math.round));
   };
   const places = await placesInRing();
