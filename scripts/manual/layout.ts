@@ -7,7 +7,7 @@ export interface PageGroup {
   readonly pages: readonly Page[];
 }
 
-/** What all pages have in common. `script`, `styles`, `font` and `logo` are addresses. */
+/** The parts that all pages share. `script`, `styles`, `font` and `logo` are addresses. */
 interface Frame {
   readonly groups: readonly PageGroup[];
   readonly version: string;

@@ -1,5 +1,5 @@
-// What `#temporal` means in the server's bundle. The official builds of Node.js have Temporal, so
-// they never load the polyfill. Some others, such as that of conda-forge, are compiled without it.
+// The server's bundle resolves `#temporal` to this file. The official builds of Node.js have
+// Temporal, so they never load the polyfill. Some others, such as conda-forge's, lack it.
 //
 // Everywhere else, `#temporal` means the polyfill, which also uses the built-in Temporal if there is
 // one. Tests can't use this file, because `node:test` would add the tests of all files that wait
